@@ -146,6 +146,7 @@ module dev.starling.host {
             dev.starling.webrtc;
     exports dev.starling.internal.host.store to
             dev.starling.documents,
+            dev.starling.programs,
             dev.starling.simulator,
             dev.starling.store,
             dev.starling.transfer;

@@ -1,4 +1,4 @@
-/** The state folder, journals, key files and durable writes. */
+/** The state folder, file locks, key files and durable writes. */
 @SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.store {
     requires static transitive org.jspecify;
@@ -14,5 +14,6 @@ module dev.starling.store {
     exports dev.starling.internal.store.lines to
             dev.starling.programs;
     exports dev.starling.internal.store.state to
+            dev.starling.programs,
             dev.starling.sockets;
 }

@@ -135,24 +135,23 @@ final class DocumentStore {
      * It needs no lock.
      */
     void recover(ProtocolHost host) {
-        if (journal.hasUnread()) {
+        if (journal.status().unread()) {
             problems.report(ProblemReporter.Kind.UNREADABLE);
             host.spawn("journal recovery", () -> rereadUntilLoaded(host));
         }
     }
 
     private void rereadUntilLoaded(ProtocolHost host) {
-        while (journal.hasUnread()) {
+        while (journal.status().unread()) {
             host.pending().await(REREAD_INTERVAL);
             if (closed) {
                 return;
             }
             // Only the transaction takes the document's lock, so a slow disk blocks no edit.
-            journal.reread()
-                    .ifPresent(updates -> document.transact(this, () -> {
+            journal.retryRead((updates, merged) -> document.transact(this, () -> {
                         if (!closed) {
                             withoutMemoryLimit(() -> updates.forEach(new Loader()::onEntry));
-                            journal.markRead();
+                            merged.run();
                             problems.reportLoaded();
                         }
                     }));
@@ -183,7 +182,7 @@ final class DocumentStore {
         behind |= !incomplete && !hasRoomInQueue(size);
         if (closed || behind) {
             incomplete = true;
-        } else if (!incomplete && journals.reserve(name, storedBytes + size) && journal.appendGroup(entries)) {
+        } else if (!incomplete && journals.reserve(name, storedBytes + size) && journal.append(entries)) {
             storedBytes += size;
             if (storedBytes >= nextCheckBytes) {
                 compact(0);
@@ -204,14 +203,14 @@ final class DocumentStore {
     }
 
     private boolean hasRoomInQueue(long size) {
-        long queued = journal.queuedBytes();
+        long queued = journal.status().queuedBytes();
         largestQueuedBytes = Math.max(queued == 0 ? 0 : largestQueuedBytes, size);
         return queued + size - largestQueuedBytes <= queueBytesMax;
     }
 
     /** Returns whether every update was passed to the store. */
     boolean isComplete() {
-        return !incomplete && !journal.isLost();
+        return !incomplete && !journal.status().lost();
     }
 
     /** Returns whether updates were left out until the disk has caught up. */
@@ -221,7 +220,7 @@ final class DocumentStore {
 
     /** Returns whether entries wait for the disk. It needs no lock. */
     boolean isWriting() {
-        return journal.queuedBytes() > 0;
+        return journal.status().queuedBytes() > 0;
     }
 
     /** Makes the store's next commit cover all of the journal, and returns the argument for {@link #onDurable}. */
@@ -242,12 +241,12 @@ final class DocumentStore {
 
     /** Returns how often the document's files were removed while it was open. */
     long losses() {
-        return journal.losses();
+        return journal.status().losses();
     }
 
     /** Writes the document again if its files were removed while it was open, or if the disk has caught up. */
     void restore() {
-        if (!closed && (behind ? !isWriting() : !incomplete && journal.isLost())) {
+        if (!closed && (behind ? !isWriting() : !incomplete && journal.status().lost())) {
             incomplete = true;
             write(snapshot());
         }
@@ -285,7 +284,7 @@ final class DocumentStore {
         long size = storedSize(snapshot);
         behind = false;
         if (journals.reserve(name, size)) {
-            journal.replaceByGroup(snapshot);
+            journal.replace(snapshot);
             storedBytes = size;
             largestQueuedBytes = size;
             scheduleCheck();

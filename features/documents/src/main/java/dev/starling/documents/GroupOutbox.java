@@ -107,7 +107,7 @@ final class GroupOutbox {
         }
         journalBytes = bytes;
         Journal opened = journal;
-        if (opened != null && opened.hasUnread()) {
+        if (opened != null && opened.status().unread()) {
             problems.report(ProblemReporter.Kind.UNREADABLE);
             host.spawn("outbox recovery", () -> rereadUntilLoaded(opened));
         }
@@ -115,9 +115,9 @@ final class GroupOutbox {
 
     /** Readers hold back every later edit until they have the ones that this peer could not read at its start. */
     private void rereadUntilLoaded(Journal unread) {
-        while (unread.hasUnread() && !isClosed()) {
+        while (unread.status().unread() && !isClosed()) {
             host.pending().await(DocumentStore.REREAD_INTERVAL);
-            unread.reread().ifPresent(entries -> takeOver(unread, entries));
+            unread.retryRead(this::takeOver);
         }
     }
 
@@ -125,10 +125,10 @@ final class GroupOutbox {
         return closed;
     }
 
-    private synchronized void takeOver(Journal unread, List<Bytes> entries) {
+    private synchronized void takeOver(List<Bytes> entries, Runnable merged) {
         if (!closed) {
             entries.forEach(new Loader()::onEntry);
-            unread.markRead();
+            merged.run();
             markObsolete();
             problems.reportLoaded();
         }
@@ -332,7 +332,7 @@ final class GroupOutbox {
         if (journal == null || closed) {
             return;
         }
-        if (obsolete || journal.isLost() || (!unsaved.isEmpty() && !journal.append(entry(unsaved)))) {
+        if (obsolete || journal.status().lost() || (!unsaved.isEmpty() && !journal.append(entry(unsaved)))) {
             if (bytes > 0 || !journalIsEmpty) {
                 journal.replace(entry(updates()));
             }

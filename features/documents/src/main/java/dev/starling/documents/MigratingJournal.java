@@ -1,4 +1,5 @@
 package dev.starling.documents;
+import dev.starling.internal.host.store.LateLoad;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.spi.InternalProtocolStore;
@@ -40,8 +41,8 @@ final class MigratingJournal implements Journal {
     }
 
     @Override
-    public void replaceByGroup(List<Bytes> entries) {
-        journal.replaceByGroup(entries);
+    public void replace(List<Bytes> entries) {
+        journal.replace(entries);
         removeFormat1(entries.isEmpty());
     }
 
@@ -57,13 +58,8 @@ final class MigratingJournal implements Journal {
     }
 
     @Override
-    public boolean appendGroup(List<Bytes> entries) {
-        return journal.appendGroup(entries);
-    }
-
-    @Override
-    public long queuedBytes() {
-        return journal.queuedBytes();
+    public boolean append(List<Bytes> entries) {
+        return journal.append(entries);
     }
 
     @Override
@@ -72,27 +68,12 @@ final class MigratingJournal implements Journal {
     }
 
     @Override
-    public boolean isLost() {
-        return journal.isLost();
+    public Status status() {
+        return journal.status();
     }
 
     @Override
-    public long losses() {
-        return journal.losses();
-    }
-
-    @Override
-    public boolean hasUnread() {
-        return journal.hasUnread();
-    }
-
-    @Override
-    public Optional<List<Bytes>> reread() {
-        return journal.reread();
-    }
-
-    @Override
-    public void markRead() {
-        journal.markRead();
+    public void retryRead(LateLoad<List<Bytes>> receiver) {
+        journal.retryRead(receiver);
     }
 }

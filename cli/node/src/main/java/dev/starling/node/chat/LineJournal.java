@@ -1,4 +1,8 @@
 package dev.starling.node.chat;
+import java.util.Optional;
+import dev.starling.internal.store.state.DiskFolder;
+import dev.starling.internal.host.store.AppendOnlyFile;
+import dev.starling.internal.store.disk.LockedFile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -58,14 +62,12 @@ final class LineJournal {
 
     private final World world;
     private final Path file;
+    private final AppendOnlyFile log;
     private final Reader reader;
     private byte[] head = new byte[0];
-    private byte[] syncedHead = head;
     private boolean folderSynced;
     /** The end of the last complete line. */
     private long end;
-    /** The end of what this instance has written and synced. A sync that failed, also in another process, may have dropped the rest. */
-    private long syncedEnd;
 
     private String version = "";
     /** Whether the file has damaged lines, which a copy must preserve before it is rewritten. */
@@ -80,6 +82,11 @@ final class LineJournal {
         this.world = world;
         this.file = file;
         this.reader = reader;
+        log = new AppendOnlyFile(new DiskFolder(folder()), String.valueOf(file.getFileName()));
+    }
+
+    private Path folder() {
+        return file.resolveSibling(".").normalize();
     }
 
     /** Returns whether the file differs from when it was last read. It needs neither the lock nor a file descriptor. */
@@ -98,37 +105,32 @@ final class LineJournal {
 
     /** Excludes the other processes until the result is closed, and reads what they have written. The methods below require this. */
     Closeable lock() throws IOException {
-        Path folder = file.resolveSibling(".").normalize();
+        Path folder = folder();
         if (!folderSynced || !Files.isDirectory(folder)) {
             folderSynced = false;
             FileSync.createPrivateFolders(folder);
             folderSynced = true;
         }
-        Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
-        FileChannel channel = FileChannel.open(
-                lockFile, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        LockedFile lock = awaitLock();
         try {
-            for (int attempt = 0; !tryLock(channel); attempt++) {
-                if (attempt == LOCK_ATTEMPTS) {
-                    throw new IOException("another starling command does not release it");
-                }
-                world.sleep(LOCK_POLL_INTERVAL);
-            }
-            locked = channel;
+            locked = lock.channel();
             follow();
-            return channel;
+            return lock;
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            lock.close();
             throw e;
         }
     }
 
-    private static boolean tryLock(FileChannel channel) throws IOException {
-        try {
-            return ProfileFiles.tryLock(channel);
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            return false;
+    private LockedFile awaitLock() throws IOException {
+        for (int attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
+            Optional<LockedFile> lock = ProfileFiles.tryLock(file.resolveSibling(file.getFileName() + ".lock"));
+            if (lock.isPresent()) {
+                return lock.get();
+            }
+            world.sleep(LOCK_POLL_INTERVAL);
         }
+        throw new IOException("another starling command does not release it");
     }
 
     private void follow() throws IOException {
@@ -173,7 +175,6 @@ final class LineJournal {
     }
 
     private void onSynced() {
-        syncedEnd = end;
         try {
             Objects.requireNonNull(locked).write(ByteBuffer.wrap(encode("", List.of(proof(end)))), 0);
         } catch (IOException laterAgain) {
@@ -193,15 +194,6 @@ final class LineJournal {
 
     private static boolean isIntact(String line) {
         return line.length() > CHECKSUM_CHARS && line.startsWith(checksum(line.substring(CHECKSUM_CHARS)));
-    }
-
-    /** Copies the file to a name that no earlier copy has. */
-    private void preserve() throws IOException {
-        Path aside = file.resolveSibling(file.getFileName() + ".damaged");
-        for (int number = 2; Files.exists(aside); number++) {
-            aside = file.resolveSibling(file.getFileName() + ".damaged-" + number);
-        }
-        StagedFile.create(aside, Files.readAllBytes(file), StagedFile.Access.OWNER_ONLY);
     }
 
     /** Reads a file without the lock. A line that is being written is incomplete or has a wrong checksum, and is skipped. */
@@ -231,7 +223,7 @@ final class LineJournal {
 
     private void restart(byte[] first) throws IOException {
         end = headLength(first);
-        syncedEnd = 0;
+        log.onReplaced();
         head = first;
         damaged = end == 0 && first.length > 0;
         cut = false;
@@ -294,28 +286,17 @@ final class LineJournal {
         if (end == 0) {
             replace(List.of());
         } else if (cut) {
-            preserve();
+            log.preserveDamaged();
             cut = false;
         }
         ByteBuffer bytes = ByteBuffer.wrap(encode("", lines));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (log) {
+            log.resume(end, log.syncedLength());
             try {
-                channel.truncate(end);
-                ByteBuffer doubtful = ByteBuffer.wrap(read(channel, syncedEnd, end - syncedEnd));
-                while (doubtful.hasRemaining()) {
-                    channel.write(doubtful, syncedEnd + doubtful.position());
-                }
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes, end + bytes.position());
-                }
-                channel.force(true);
-                // The process that last replaced the file may have been killed before it synced the folder.
-                if (!Arrays.equals(syncedHead, head)) {
-                    FileSync.folder(file.resolveSibling("."));
-                    syncedHead = head;
-                }
+                log.append(bytes);
+                log.sync();
             } catch (IOException e) {
-                throw bytes.position() == 0 ? e : rollBack(channel, e);
+                throw bytes.position() == 0 ? e : rollBack(e);
             }
         }
         applyLines(bytes.array());
@@ -326,10 +307,9 @@ final class LineJournal {
      * Removes the lines of a failed append, also for the time after a power cut, and returns the failure to report. If the disk refuses,
      * they must stay, because another process may read and acknowledge them as soon as the lock is released.
      */
-    private IOException rollBack(FileChannel channel, IOException failure) {
+    private IOException rollBack(IOException failure) {
         try {
-            channel.truncate(end);
-            channel.force(true);
+            log.rollBack(end);
             return failure;
         } catch (IOException e) {
             failure.addSuppressed(e);
@@ -342,12 +322,13 @@ final class LineJournal {
     /** Replaces the file atomically, and reads it again. */
     void replace(List<String> lines) throws IOException {
         if (damaged || (cut && end > 0)) {
-            preserve();
+            log.preserveDamaged();
             damaged = false;
         }
         String first = VERSION + HexFormat.of().toHexDigits(world.random().nextLong()) + "\n";
-        StagedFile.replace(file, encode(first, lines), StagedFile.Access.OWNER_ONLY);
+        log.replace(next -> next.append(ByteBuffer.wrap(encode(first, lines))));
         follow();
+        log.resume(end, end);
         onSynced();
     }
 }

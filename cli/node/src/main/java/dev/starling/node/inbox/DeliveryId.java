@@ -1,4 +1,5 @@
 package dev.starling.node.inbox;
+import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
@@ -28,7 +29,7 @@ final class DeliveryId implements AutoCloseable {
     private final Path file;
     private final Consumer<String> notes;
     private final byte[] id = new byte[StreamTransfer.ID_BYTES];
-    private @Nullable FileChannel channel;
+    private @Nullable LockedFile lock;
 
     /**
      * Reads or creates the id. If it cannot be stored, it lasts for this run only, so that files can still be sent off a full disk.
@@ -54,15 +55,10 @@ final class DeliveryId implements AutoCloseable {
         if (!Files.exists(file)) {
             RecordFolder.prepare(folder);
         }
-        FileChannel opened =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        channel = opened;
-        if (!lock(opened)) {
-            close();
-            throw new PeerException(
-                    PeerException.Code.BUSY,
-                    "another command is already sending the same files to this contact; wait for it, or stop it");
-        }
+        lock = LockedFile.tryLock(file).orElseThrow(() -> new PeerException(
+                PeerException.Code.BUSY,
+                "another command is already sending the same files to this contact; wait for it, or stop it"));
+        FileChannel opened = lock.channel();
         ByteBuffer stored = ByteBuffer.allocate(id.length);
         // A power cut can leave zeros, or a shorter file. Such an id was never sent.
         if (opened.read(stored, 0) == id.length && !Bytes.wrap(stored.array()).isZero()) {
@@ -74,14 +70,6 @@ final class DeliveryId implements AutoCloseable {
         }
         opened.force(true);
         FileSync.folder(folder);
-    }
-
-    private static boolean lock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            return false;
-        }
     }
 
     Bytes bytes() {
@@ -102,12 +90,8 @@ final class DeliveryId implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            if (channel != null) {
-                channel.close();
-            }
-        } catch (IOException e) {
-            // The descriptor, and with it the lock, is released in any case.
+        if (lock != null) {
+            lock.close();
         }
     }
 }

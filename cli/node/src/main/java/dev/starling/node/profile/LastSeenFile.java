@@ -1,4 +1,6 @@
 package dev.starling.node.profile;
+import java.nio.charset.StandardCharsets;
+import dev.starling.internal.store.disk.StagedFile;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.platform.Renames;
@@ -69,8 +71,7 @@ public final class LastSeenFile {
                 .map(entry -> entry.getKey() + " " + entry.getValue().getEpochSecond() + "\n")
                 .collect(Collectors.joining());
         try {
-            Path next = Files.writeString(file.resolveSibling("last-seen.new"), text);
-            Renames.replace(next, file);
+            StagedFile.replace(file, text.getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
         } catch (IOException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE, "cannot write " + file + ": " + FileProblems.text(e), e);

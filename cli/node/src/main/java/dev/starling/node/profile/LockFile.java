@@ -1,4 +1,6 @@
 package dev.starling.node.profile;
+import java.nio.channels.OverlappingFileLockException;
+import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileTrees;
@@ -17,22 +19,17 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An exclusive lock that the operating system releases when its process ends, also after {@code kill -9}. */
+/** A {@link LockedFile} of the profile, whose failures are a {@link PeerException} with advice. */
 final class LockFile implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(10);
     private static final long POLL_INTERVAL_MS = 20;
 
-    /** The files that this process has locked. Closing any other descriptor of one would release its POSIX lock. */
-    private static final Set<Path> HELD = new HashSet<>();
-
     private final Path file;
-    private final FileChannel channel;
-    private final Optional<Object> identity;
+    private final LockedFile lock;
 
-    private LockFile(Path file, FileChannel channel) throws IOException {
+    private LockFile(Path file, LockedFile lock) {
         this.file = file;
-        this.channel = channel;
-        identity = currentIdentity();
+        this.lock = lock;
     }
 
     /**
@@ -42,42 +39,20 @@ final class LockFile implements AutoCloseable {
      */
     boolean isIntact() {
         try {
-            return channel.isOpen() && identity.isPresent() && identity.equals(currentIdentity());
+            return lock.isIntact();
         } catch (IOException e) {
             throw problem("cannot examine " + file + ": "
                     + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
         }
     }
 
-    private Optional<Object> currentIdentity() throws IOException {
-        return FileTrees.attributes(file).map(attributes -> Objects.requireNonNullElse(attributes.fileKey(), file));
-    }
-
     /** Takes the lock, or returns empty if it is held. */
     static Optional<LockFile> tryLock(Path file) {
-        synchronized (HELD) {
-            if (HELD.contains(file)) {
-                return Optional.empty();
-            }
-            try {
-                FileChannel channel = FileChannel.open(
-                        file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OwnerOnly.file(file));
-                try {
-                    if (ProfileFiles.tryLock(channel)) {
-                        LockFile lock = new LockFile(file, channel);
-                        HELD.add(file);
-                        return Optional.of(lock);
-                    }
-                    return Optional.empty();
-                } finally {
-                    if (!HELD.contains(file)) {
-                        channel.close();
-                    }
-                }
-            } catch (IOException e) {
-                throw problem("cannot lock " + file + ": "
-                        + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
-            }
+        try {
+            return ProfileFiles.tryLock(file).map(lock -> new LockFile(file, lock));
+        } catch (IOException e) {
+            throw problem("cannot lock " + file + ": "
+                    + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
         }
     }
 
@@ -112,9 +87,14 @@ final class LockFile implements AutoCloseable {
 
         /** Returns whether a running process holds the lock. In doubt, it returns true. */
         boolean isHeld() {
-            synchronized (HELD) {
-                if (HELD.contains(file)) {
-                    return true;
+            // The JDK refuses two overlapping locks in one process, even if both are shared.
+            synchronized (Probe.class) {
+                try {
+                    if (LockedFile.isHeldByThisProcess(file)) {
+                        return true;
+                    }
+                } catch (IOException folderGoneOrUnknown) {
+                    // The descriptor, or the attempt to open one, decides.
                 }
                 Optional<Object> current = ProfileFiles.identity(file);
                 if (current.isPresent() && !current.equals(identity)) {
@@ -132,7 +112,7 @@ final class LockFile implements AutoCloseable {
                     }
                 } catch (NoSuchFileException gone) {
                     return false;
-                } catch (IOException unknown) {
+                } catch (IOException | OverlappingFileLockException unknown) {
                     return true;
                 }
             }
@@ -156,15 +136,6 @@ final class LockFile implements AutoCloseable {
 
     @Override
     public void close() {
-        synchronized (HELD) {
-            try {
-                if (channel.isOpen()) {
-                    HELD.remove(file);
-                    channel.close();
-                }
-            } catch (IOException e) {
-                // The descriptor, and with it the lock, is released in any case.
-            }
-        }
+        lock.close();
     }
 }

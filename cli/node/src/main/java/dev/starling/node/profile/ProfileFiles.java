@@ -1,4 +1,5 @@
 package dev.starling.node.profile;
+import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
@@ -65,17 +66,13 @@ public final class ProfileFiles {
         return version(file).map(version -> Objects.requireNonNullElse(version.key(), file));
     }
 
-    /** Tries to lock a file of the profile. A failure, as on NFS without a lock service, says what to do. */
-    public static boolean tryLock(FileChannel channel) throws IOException {
+    /** Locks a file of the profile, or returns empty if it is locked already. A failure, as on NFS without a lock service, says what to do. */
+    public static Optional<LockedFile> tryLock(Path file) throws IOException {
         try {
-            return channel.tryLock() != null;
-        } catch (ClosedChannelException interrupted) {
-            throw interrupted;
-        } catch (IOException e) {
+            return LockedFile.tryLock(file, LockedFile.Option.OWNER_ONLY);
+        } catch (LockedFile.NoLocksException e) {
             throw new IOException(
-                    "the file system has no working locks (" + e.getMessage()
-                            + "); move the profile to a folder on a local disk," + " and set "
-                            + UserFolders.HOME_VARIABLE + " to it",
+                    e.getMessage() + "; move the profile to a folder on a local disk, and set " + UserFolders.HOME_VARIABLE + " to it",
                     e);
         }
     }

@@ -3,14 +3,15 @@ package dev.starling.internal.host.store;
 import dev.starling.core.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * A persistent sequence of entries. Writes never wait for the disk, and {@code PeerStore.whenDurable} reports when they
- * are durable. Implementations are not thread-safe.
+ * A persistent sequence of non-empty entries. Its user calls {@link #read} once, then {@link #append} for each change, and {@link #replace}
+ * with a snapshot when that is much smaller. Writes never wait for the disk: {@code PeerStore.whenDurable} reports when they are durable.
+ *
+ * <p>One thread at a time may change a journal. Any thread may call {@link #status} and {@link #retryRead}.
  */
 public interface Journal {
-    /** The bytes that a store may need for each entry, in addition to its content. */
+    /** The bytes that a store needs for each entry, in addition to its content. */
     int ENTRY_OVERHEAD_BYTES = 12;
 
     /** The receiver of a journal's content. */
@@ -26,6 +27,16 @@ public interface Journal {
         default void onDamage(boolean repaired) {}
     }
 
+    /**
+     * The state of a journal's file.
+     *
+     * @param queuedBytes the size of the entries that wait in memory for the disk
+     * @param lost whether stored entries have vanished since the last {@link #replace}
+     * @param losses how often that has happened
+     * @param unread whether {@link #read} has left entries out because it could not read them; they survive a {@link #replace}
+     */
+    record Status(long queuedBytes, boolean lost, long losses, boolean unread) {}
+
     /** Passes all entries to a reader, oldest first, and holds only one at a time. May block while it reads a disk. */
     void read(Reader reader);
 
@@ -40,53 +51,29 @@ public interface Journal {
     boolean isEmpty();
 
     /**
-     * Appends a non-empty entry.
+     * Appends entries, of which a crash leaves all or none.
      *
-     * @return false if the entry was not accepted; the caller must then {@link #replace} the content
+     * @return false if the journal is {@linkplain Status#lost lost}; the caller must then {@link #replace} the content
      */
+    boolean append(List<Bytes> entries);
+
     default boolean append(Bytes entry) {
-        return appendGroup(List.of(entry));
+        return append(List.of(entry));
     }
 
-    /** Atomically replaces all entries by one, or by none if it is empty. */
+    /** Atomically replaces all entries. An empty list deletes the journal's files. */
+    void replace(List<Bytes> entries);
+
+    /** Replaces all entries by one, or by none if it is empty. */
     default void replace(Bytes entry) {
-        replaceByGroup(entry.isEmpty() ? List.of() : List.of(entry));
-    }
-
-    /** Like {@link #append}, for several entries. A crash leaves all or none of them. */
-    boolean appendGroup(List<Bytes> entries);
-
-    /** Like {@link #replace}, for several entries. */
-    void replaceByGroup(List<Bytes> entries);
-
-    /** Returns the size of the entries that wait in memory for the disk, or 0 if that is unknown. It may be called on any thread. */
-    default long queuedBytes() {
-        return 0;
+        replace(entry.isEmpty() ? List.of() : List.of(entry));
     }
 
     /** Makes the next commit check that the stored entries still exist and are durable, even if there is nothing to write. */
-    default void verify() {}
+    void verify();
 
-    /** Returns whether stored entries have vanished, so that the caller must {@link #replace} the content. */
-    default boolean isLost() {
-        return false;
-    }
+    Status status();
 
-    /** Returns how often stored entries have vanished. Unlike {@link #isLost}, a replacement does not reset it. */
-    default long losses() {
-        return 0;
-    }
-
-    /** Returns whether {@link #read} has left entries out because it could not read them. They survive a {@link #replace}. */
-    default boolean hasUnread() {
-        return false;
-    }
-
-    /** Reads the stored entries again, or returns empty if that still fails. It may block, and may run beside the other methods. */
-    default Optional<List<Bytes>> reread() {
-        return Optional.empty();
-    }
-
-    /** Records that the caller has taken over the result of {@link #reread}, so that a replacement includes it. */
-    default void markRead() {}
+    /** Reads an {@linkplain Status#unread unread} journal again, and calls the receiver on this thread if that succeeds. May block. */
+    void retryRead(LateLoad<List<Bytes>> receiver);
 }

@@ -6,7 +6,7 @@ package dev.starling.internal.host.store;
  */
 public interface LateLoad<T> {
     /**
-     * Merges the content into the service's state. It is called at most once, on the store's thread, and must not block.
+     * Merges the content into the service's state. It is called at most once, on the thread that has read it, and must not block.
      *
      * @param merged must be run, on any thread, after the merged state has been passed to the store
      */

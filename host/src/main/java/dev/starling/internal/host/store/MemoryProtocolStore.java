@@ -1,4 +1,6 @@
 package dev.starling.internal.host.store;
+import java.io.UncheckedIOException;
+import java.io.IOException;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.spi.InternalProtocolStore;
@@ -7,13 +9,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 
-/** The store of a peer without a persistent store. */
+/** A protocol's store in memory, for peers without a state folder. Its journal has the same code and format as one on a disk. */
 public final class MemoryProtocolStore implements InternalProtocolStore {
     /** The capacity in a state folder. A DHT server never removes a record, and relies on this limit. */
     private static final int RECORDS_BYTES_MAX = 8 << 20;
 
     private final SequencedSet<Bytes> records = new LinkedHashSet<>();
-    private final Journal journal = new MemoryJournal();
+    private final FileJournal journal = new FileJournal(new MemoryFolder(), this::writeJournal, warning -> {});
     private int bytes;
     private Bytes blob = Bytes.EMPTY;
 
@@ -66,29 +68,11 @@ public final class MemoryProtocolStore implements InternalProtocolStore {
     @Override
     public void onLateRecords(LateLoad<List<Bytes>> receiver) {}
 
-    private static final class MemoryJournal implements Journal {
-        private final List<Bytes> entries = new ArrayList<>();
-
-        @Override
-        public void read(Reader reader) {
-            List.copyOf(entries).forEach(reader::onEntry);
-        }
-
-        @Override
-        public boolean isEmpty() {
-            return entries.isEmpty();
-        }
-
-        @Override
-        public boolean appendGroup(List<Bytes> group) {
-            entries.addAll(group);
-            return true;
-        }
-
-        @Override
-        public void replaceByGroup(List<Bytes> group) {
-            entries.clear();
-            entries.addAll(group);
+    private void writeJournal() {
+        try {
+            journal.write();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a folder in memory has failed", e);
         }
     }
 }

@@ -9,7 +9,7 @@ import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
 import dev.starling.internal.srp.SrpType;
-import dev.starling.internal.store.state.AtomicFile;
+import dev.starling.internal.host.store.AtomicFile;
 import dev.starling.internal.store.state.DiskFolder;
 import dev.starling.internal.store.state.IdentityFile;
 import dev.starling.internal.store.state.LogRecord;

@@ -1,4 +1,5 @@
 package dev.starling.internal.ipfs.disk;
+import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
@@ -50,54 +51,23 @@ public final class IpfsBlockFolder implements BlockStorage {
     private static final int BLOCK_BYTES_MAX = 2 << 20;
     /** The JDK reads through a native buffer, which stays in the processor's cache at this size. */
     private static final int READ_BYTES = 128 << 10;
-    /** POSIX releases a process's lock when it closes any descriptor of the file, so a second attempt must not open it. */
-    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path folder;
-    private final FileChannel lock;
+    private final LockedFile lock;
 
-    private IpfsBlockFolder(Path folder, FileChannel lock) {
+    private IpfsBlockFolder(Path folder, LockedFile lock) {
         this.folder = folder;
         this.lock = lock;
     }
 
     public static IpfsBlockFolder open(Path given) {
-        Path real = null;
-        FileChannel lock = null;
         try {
             FileSync.createFolders(given.resolve("blocks"));
             FileSync.createFolders(given.resolve("pins"));
             Path folder = given.toRealPath();
-            // A simulated crash releases the lock, but would leave the entry in the set.
-            if (folder.getFileSystem() instanceof VirtualDisk || OPEN.add(folder)) {
-                real = folder;
-                lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                if (tryLock(lock)) {
-                    return new IpfsBlockFolder(folder, lock);
-                }
-            }
-            throw new IOException("another peer has it open");
+            return new IpfsBlockFolder(folder, LockedFile.tryLock(folder.resolve("lock")).orElseThrow(() -> new IOException("another peer has it open")));
         } catch (IOException e) {
-            if (real != null) {
-                release(real, lock);
-            }
             throw failure(given, e);
-        }
-    }
-
-    private static boolean tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            return false;
-        }
-    }
-
-    private static void release(Path folder, @Nullable FileChannel lock) {
-        try (lock) {
-            OPEN.remove(folder);
-        } catch (IOException ignored) {
-            // Nothing has been written to the lock file.
         }
     }
 
@@ -289,7 +259,7 @@ public final class IpfsBlockFolder implements BlockStorage {
     @Override
     public void close() {
         if (lock.isOpen()) {
-            release(folder, lock);
+            lock.close();
         }
     }
 }

@@ -1,4 +1,5 @@
 package dev.starling.internal.transfer.disk;
+import dev.starling.internal.store.disk.LockedFile;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -42,6 +43,7 @@ public final class WorkingFiles implements Closeable {
 
     private final Path part;
     private final Path record;
+    private final LockedFile lock;
     private final FileChannel channel;
     private final BitSet present = new BitSet();
     private final BitSet added = new BitSet();
@@ -64,13 +66,15 @@ public final class WorkingFiles implements Closeable {
         if (recorded && !Files.isRegularFile(record, NOFOLLOW_LINKS)) {
             throw foreign(record);
         }
-        channel = FileChannel.open(
-                record, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, NOFOLLOW_LINKS);
+        // Two downloads into the same files would undo each other's work.
+        lock = LockedFile.tryLock(record, LockedFile.Option.BEST_EFFORT, NOFOLLOW_LINKS).orElseThrow(() -> new PeerException(
+                PeerException.Code.STORAGE,
+                part(target) + " is being written by another program; wait for it to finish, or save somewhere else"));
+        channel = lock.channel();
         try {
-            lock();
             resumed = resume(listing, pieceBytes);
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            lock.close();
             throw e;
         }
     }
@@ -111,24 +115,6 @@ public final class WorkingFiles implements Closeable {
                 PeerException.Code.STORAGE,
                 path + " exists but is not a partial download of Starling, and is not replaced; move it, or"
                         + " save somewhere else");
-    }
-
-    /** Two downloads into the same files would undo each other's work. */
-    private void lock() throws IOException {
-        FileLock lock;
-        try {
-            lock = channel.tryLock();
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            lock = null;
-        } catch (IOException unsupported) {
-            // Some network file systems have no locks.
-            return;
-        }
-        if (lock == null) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    part + " is being written by another program; wait for it to finish, or save somewhere else");
-        }
     }
 
     /** Returns whether an earlier attempt is continued; otherwise starts a new record. */
@@ -286,7 +272,7 @@ public final class WorkingFiles implements Closeable {
     /** Releases the claim. The record stays only if there is a part. */
     @Override
     public void close() throws IOException {
-        try (channel) {
+        try (lock) {
             if (channel.isOpen() && !FileTrees.exists(part)) {
                 // Otherwise a power cut could bring the part back without its record, as another program's file.
                 syncParent(part);

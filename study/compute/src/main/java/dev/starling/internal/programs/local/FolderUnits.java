@@ -117,12 +117,15 @@ public record FolderUnits(
         Files.createDirectories(to.toAbsolutePath().getParent());
         try (TemporaryPath part = TemporaryPath.in(results)) {
             Files.write(part.path(), result, StandardOpenOption.CREATE_NEW);
-            // After a power cut, a file with the final name must be complete, and the journal must say that it is this
-            // job's.
+            // After a power cut, a file with the final name must be complete.
             FileSync.file(part.path());
-            new LineLog(journal()).sync();
             Renames.replace(part.path(), to);
         }
+    }
+
+    @Override
+    public boolean publishesEachResult() {
+        return true;
     }
 
     @Override

@@ -1,4 +1,9 @@
 package dev.starling.internal.programs.local;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
+import dev.starling.internal.store.disk.FileTrees;
+import dev.starling.internal.store.state.DiskFolder;
+import dev.starling.internal.host.store.AppendOnlyFile;
 
 import dev.starling.internal.store.disk.FileSync;
 import java.io.BufferedReader;
@@ -13,30 +18,32 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** An append-only file of lines. A partial last line, left by a power failure or a full disk, is truncated. */
+/** A log of plain text lines. A partial last line, left by a power failure or a full disk, does not count. This class is thread-safe. */
 public final class LineLog {
     private static final int SCAN_BYTES = 8 << 10;
 
     private final Path file;
+    private final AppendOnlyFile log;
 
     public LineLog(Path file) {
         this.file = file;
+        log = new AppendOnlyFile(DiskFolder.shared(Objects.requireNonNull(file.toAbsolutePath().getParent())), String.valueOf(file.getFileName()));
     }
 
     /** Returns true also after a disk error, which the following access then reports. */
-    boolean exists() {
+    private boolean exists() {
         return !Files.notExists(file);
     }
 
     /** Returns the lines that earlier runs wrote. */
-    public List<String> lines() throws IOException {
+    public synchronized List<String> lines() throws IOException {
         if (!exists()) {
             return List.of();
         }
-        try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            all.truncate(endOfLastLine(all));
+        findEnd();
+        try (log) {
+            log.open();
         }
-        FileSync.rewrite(file);
         // A power cut can leave zeros in place of the lines that were not synced.
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
@@ -47,10 +54,24 @@ public final class LineLog {
     }
 
     /** Makes all lines so far durable. */
-    public void sync() throws IOException {
+    public synchronized void sync() throws IOException {
         if (exists()) {
-            FileSync.file(file);
-            FileSync.folder(file.resolveSibling("."));
+            findEnd();
+            try (log) {
+                log.sync();
+            }
+        }
+    }
+
+    /** Finds the last complete line, unless the file ends where this instance has left it. */
+    private void findEnd() throws IOException {
+        long size = FileTrees.attributes(file).map(BasicFileAttributes::size).orElse(0L);
+        if (size == 0) {
+            log.onReplaced();
+        } else if (size != log.length()) {
+            try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ)) {
+                log.resume(endOfLastLine(all), log.syncedLength());
+            }
         }
     }
 
@@ -73,17 +94,9 @@ public final class LineLog {
     }
 
     public synchronized void add(String line) throws IOException {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(line + "\n");
-        try (FileChannel to = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            long before = to.size();
-            try {
-                for (long at = before; bytes.hasRemaining(); ) {
-                    at += to.write(bytes, at);
-                }
-            } catch (IOException full) {
-                to.truncate(before);
-                throw full;
-            }
+        findEnd();
+        try (log) {
+            log.append(StandardCharsets.UTF_8.encode(line + "\n"));
         }
     }
 

@@ -1,4 +1,5 @@
 package dev.starling.internal.programs.local;
+import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
@@ -22,9 +23,9 @@ public final class ResultFolder implements AutoCloseable {
     /** Matches a fingerprint: the program's digest, memory limit and fuel limit. */
     private static final Pattern LIMITED = Pattern.compile("(\\w+) (\\d+) (\\d+)");
 
-    private final FileChannel record;
+    private final LockedFile record;
 
-    private ResultFolder(FileChannel record) {
+    private ResultFolder(LockedFile record) {
         this.record = record;
     }
 
@@ -46,14 +47,11 @@ public final class ResultFolder implements AutoCloseable {
                                 + name + "): name another folder with --out");
             }
         }
-        FileChannel record =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        LockedFile lock = LockedFile.tryLock(file, LockedFile.Option.BEST_EFFORT).orElseThrow(() -> new PeerException(
+                PeerException.Code.STORAGE,
+                "another run writes to " + folder + ": wait for it, or name another folder with --out"));
+        FileChannel record = lock.channel();
         try {
-            if (!tryLock(record)) {
-                throw new PeerException(
-                        PeerException.Code.STORAGE,
-                        "another run writes to " + folder + ": wait for it, or name another folder with --out");
-            }
             ByteBuffer before = ByteBuffer.allocate(RECORD_MAX);
             record.read(before, 0);
             String known = new String(before.array(), 0, before.position(), StandardCharsets.UTF_8).strip();
@@ -69,9 +67,9 @@ public final class ResultFolder implements AutoCloseable {
                         folder
                                 + " has results of another program, or of a run with higher limits: name another folder with --out");
             }
-            return new ResultFolder(record);
+            return new ResultFolder(lock);
         } catch (IOException | RuntimeException e) {
-            record.close();
+            lock.close();
             throw e;
         }
     }
@@ -88,18 +86,6 @@ public final class ResultFolder implements AutoCloseable {
                 && now.group(1).equals(before.group(1))
                 && new BigInteger(now.group(2)).compareTo(new BigInteger(before.group(2))) >= 0
                 && new BigInteger(now.group(3)).compareTo(new BigInteger(before.group(3))) >= 0;
-    }
-
-    private static boolean tryLock(FileChannel record) {
-        try {
-            FileLock lock = record.tryLock();
-            return lock != null;
-        } catch (OverlappingFileLockException ofThisProcess) {
-            return false;
-        } catch (IOException none) {
-            // Some network file systems do not support locks.
-            return true;
-        }
     }
 
     /** Releases the lock. */

@@ -92,6 +92,10 @@ public final class ResultStore {
      */
     public void store(String name, SettledUnit settled) throws IOException {
         journal.writing(name);
+        if (units.publishesEachResult()) {
+            // After a power cut, the journal must say that the file is this job's.
+            journal.sync();
+        }
         units.store(name, settled.outcome().output());
         journal.settled(name, new Journal.Entry(settled.resultToken(), settled.workers(), digestOf(name)));
     }

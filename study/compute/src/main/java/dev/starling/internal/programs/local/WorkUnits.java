@@ -22,6 +22,11 @@ public interface WorkUnits {
      */
     void store(String name, byte[] result) throws IOException;
 
+    /** Returns whether {@link #store} gives a result its final name, which otherwise only {@link #finish} does. */
+    default boolean publishesEachResult() {
+        return false;
+    }
+
     /** Deletes a result that turned out to be invalid. */
     void forget(String name) throws IOException;
 

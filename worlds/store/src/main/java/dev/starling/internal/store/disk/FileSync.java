@@ -178,17 +178,24 @@ public final class FileSync {
     public static void folder(Path folder) throws IOException {
         // A pending interrupt would close the channel before the sync.
         boolean interrupted = Thread.interrupted();
-        try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-            entries.force(true);
+        try (FileChannel opened = FileChannel.open(folder, StandardOpenOption.READ)) {
+            entries(opened);
         } catch (AccessDeniedException | NoSuchFileException cannotBeOpened) {
             // Windows opens no folder, and a folder that does not exist has no entries to lose.
-        } catch (IOException e) {
-            if (!meansUnsupported(e)) {
-                throw e;
-            }
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Syncs an open folder, if its file system offers that. */
+    public static void entries(FileChannel folder) throws IOException {
+        try {
+            folder.force(true);
+        } catch (IOException e) {
+            if (!meansUnsupported(e)) {
+                throw e;
             }
         }
     }

@@ -32,16 +32,13 @@ public final class TemporaryPath implements Closeable {
     private static final String DATA = ".tmp";
     private static final int ID_CHARS = 16;
 
-    /** The names of this process's lock files. Closing any other descriptor of one would release its POSIX lock. */
-    private static final Set<String> HELD = ConcurrentHashMap.newKeySet();
-
     /** A process that writes many files into one folder lists it only once. */
     private static final AtomicReference<@Nullable Path> LAST_CLEANED = new AtomicReference<>();
 
     private final Path lockFile;
-    private final FileChannel lock;
+    private final LockedFile lock;
 
-    private TemporaryPath(Path lockFile, FileChannel lock) {
+    private TemporaryPath(Path lockFile, LockedFile lock) {
         this.lockFile = lockFile;
         this.lock = lock;
     }
@@ -49,10 +46,9 @@ public final class TemporaryPath implements Closeable {
     /** Reserves a name in a folder, and removes what killed processes of this user have left there. */
     public static TemporaryPath in(Path folder) throws IOException {
         Path absolute = folder.toAbsolutePath();
-        TemporaryPath reserved = open(absolute);
-        while (!reserved.acquire()) {
-            reserved.close();
-            reserved = open(absolute);
+        TemporaryPath reserved = tryReserve(absolute);
+        while (reserved == null) {
+            reserved = tryReserve(absolute);
         }
         if (absolute.getFileSystem() instanceof VirtualDisk || !absolute.equals(LAST_CLEANED.getAndSet(absolute))) {
             reserved.removeAbandoned(absolute);
@@ -60,44 +56,28 @@ public final class TemporaryPath implements Closeable {
         return reserved;
     }
 
-    private static TemporaryPath open(Path folder) throws IOException {
+    /** Returns null if another process took the new, still unlocked file for a leftover. */
+    private static @Nullable TemporaryPath tryReserve(Path folder) throws IOException {
         // A simulated run must not depend on real randomness, or on other simulations in this JVM.
         World simulation = folder.getFileSystem() instanceof VirtualDisk disk ? disk.world() : null;
         long id = simulation == null
                 ? UUID.randomUUID().getLeastSignificantBits()
                 : simulation.random().nextLong();
-        String name = PREFIX + HexFormat.of().toHexDigits(id) + LOCK;
-        Path file = folder.resolve(name);
-        if (simulation == null) {
-            HELD.add(name);
+        Path file = folder.resolve(PREFIX + HexFormat.of().toHexDigits(id) + LOCK);
+        LockedFile lock = LockedFile.tryLock(file, StandardOpenOption.CREATE_NEW, LockedFile.Option.OWNER_ONLY, LockedFile.Option.BEST_EFFORT)
+                .orElse(null);
+        if (lock != null && Files.notExists(file)) {
+            lock.close();
+            return null;
         }
-        try {
-            return new TemporaryPath(
-                    file,
-                    FileChannel.open(
-                            file,
-                            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                            OwnerOnly.file(file)));
-        } catch (IOException e) {
-            HELD.remove(name);
-            throw e;
-        }
-    }
-
-    /** Returns false if another process took the new, still unlocked file for a leftover. */
-    private boolean acquire() {
-        try {
-            return lock.tryLock() != null && !Files.notExists(lockFile);
-        } catch (IOException noLocks) {
-            return true;
-        }
+        return lock == null ? null : new TemporaryPath(file, lock);
     }
 
     private void removeAbandoned(Path folder) {
         try (DirectoryStream<Path> locks =
                 Files.newDirectoryStream(folder, PREFIX + "[0-9a-f]".repeat(ID_CHARS) + LOCK)) {
             for (Path other : locks) {
-                if (!HELD.contains(name(other)) && Files.isRegularFile(other, LinkOption.NOFOLLOW_LINKS)) {
+                if (!other.equals(lockFile) && Files.isRegularFile(other, LinkOption.NOFOLLOW_LINKS)) {
                     removeIfAbandoned(other);
                 }
             }
@@ -109,14 +89,13 @@ public final class TemporaryPath implements Closeable {
     private void removeIfAbandoned(Path other) {
         try {
             if (hasSameOwner(other)) {
-                try (FileChannel channel =
-                        FileChannel.open(other, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-                    if (channel.tryLock() != null) {
+                try (LockedFile free = LockedFile.tryLock(other, LinkOption.NOFOLLOW_LINKS).orElse(null)) {
+                    if (free != null) {
                         delete(other);
                     }
                 }
             }
-        } catch (IOException | OverlappingFileLockException inDoubt) {
+        } catch (IOException inDoubt) {
             // The leftover blocks nothing, and a later run tries again.
         }
     }
@@ -152,8 +131,6 @@ public final class TemporaryPath implements Closeable {
     public void close() throws IOException {
         try (lock) {
             delete(lockFile);
-        } finally {
-            HELD.remove(name(lockFile));
         }
     }
 }

@@ -1,4 +1,8 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.store.disk.FileErrors;
+import java.nio.file.attribute.FileAttribute;
+import dev.starling.internal.host.store.LogFile;
+import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.host.platform.Renames;
@@ -23,11 +27,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A folder on the real file system. It creates files with mode 0600 and folders with mode 0700. */
+/** A folder on a real or simulated disk. It creates files with mode 0600, unless it is {@link #shared}, and folders with mode 0700. */
 public final class DiskFolder implements LogFolder {
     private static final int SLICE_BYTES = 256 << 10;
 
     private final Path root;
+    private final boolean ownerOnly;
 
     /** Whether the folder's own name is known to be durable. The process that created it may have ended before the sync. */
     private volatile boolean linked;
@@ -40,10 +45,16 @@ public final class DiskFolder implements LogFolder {
     private final RemovalWatch watch;
 
     public DiskFolder(Path root) {
-        this(root, null, new RemovalWatch());
+        this(root, null, new RemovalWatch(), /* ownerOnly= */ true);
     }
 
-    private DiskFolder(Path root, @Nullable Origin origin, RemovalWatch watch) {
+    /** Returns a folder of the user, in which new files follow the umask. */
+    public static DiskFolder shared(Path root) {
+        return new DiskFolder(root, null, new RemovalWatch(), /* ownerOnly= */ false);
+    }
+
+    private DiskFolder(Path root, @Nullable Origin origin, RemovalWatch watch, boolean ownerOnly) {
+        this.ownerOnly = ownerOnly;
         this.root = root;
         this.origin = origin;
         this.watch = watch;
@@ -53,11 +64,11 @@ public final class DiskFolder implements LogFolder {
     DiskFolder onThisDisk() throws IOException {
         return root.getFileSystem() instanceof VirtualDisk
                 ? this
-                : new DiskFolder(root, new Origin(root, Files.getFileStore(root)), watch);
+                : new DiskFolder(root, new Origin(root, Files.getFileStore(root)), watch, ownerOnly);
     }
 
     DiskFolder resolve(String name) {
-        return new DiskFolder(root.resolve(name), origin, watch);
+        return new DiskFolder(root.resolve(name), origin, watch, ownerOnly);
     }
 
     /** A disk that has been connected again may have another device number, but it still has the lock file. */
@@ -191,7 +202,7 @@ public final class DiskFolder implements LogFolder {
 
     private LogFile open(String name, Set<StandardOpenOption> options) throws IOException {
         Path file = root.resolve(name);
-        FileChannel channel = FileChannel.open(file, options, OwnerOnly.file(root));
+        FileChannel channel = FileChannel.open(file, options, ownerOnly ? OwnerOnly.file(root) : new FileAttribute<?>[0]);
         watch.add(file);
         return new DiskFile(channel);
     }
@@ -221,7 +232,7 @@ public final class DiskFolder implements LogFolder {
         // itself.
         if (Platform.of(root).syncsReadOnlyDescriptors()) {
             try (FileChannel channel = FileChannel.open(root, StandardOpenOption.READ)) {
-                channel.force(true);
+                FileSync.entries(channel);
             }
         }
     }
@@ -229,6 +240,11 @@ public final class DiskFolder implements LogFolder {
     @Override
     public String path() {
         return root.toString();
+    }
+
+    @Override
+    public String describe(IOException failure) {
+        return FileErrors.text(failure);
     }
 
     private record DiskFile(FileChannel channel) implements LogFile {

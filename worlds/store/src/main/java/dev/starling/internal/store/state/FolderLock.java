@@ -1,4 +1,5 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.host.spi.VirtualDisk;
 import dev.starling.internal.store.disk.FileTrees;
@@ -32,40 +33,26 @@ import org.jspecify.annotations.Nullable;
 final class FolderLock implements AutoCloseable {
     static final String NAME = "lock";
 
-    /** The locked byte lies after the process id, because on Windows other processes cannot read a locked region. */
-    private static final int PID_BYTES = 32;
-
     private static final int PID_DIGITS_MAX = 12;
 
-    /**
-     * The folders that this process has locked. The set is checked before the file is opened, because POSIX releases a
-     * process's lock when the process closes any descriptor of the file.
-     */
-    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
     private final Path folder;
-    private FileChannel channel;
-    /**
-     * Distinguishes the locked file from a new file with the same name. It is null if the file system has no file keys.
-     */
-    private @Nullable Object fileKey;
+    private LockedFile file;
 
     /** The content that this process has written to the file, or an empty string. */
     private String claim;
 
-    private FolderLock(Path folder, FileChannel channel) throws IOException {
+    private FolderLock(Path folder) throws IOException {
         this.folder = folder;
-        this.channel = channel;
-        fileKey = keyOf(channel);
+        file = lock(folder);
         claim = claim();
     }
 
     /** Names this process in the locked file, unless the file names another one that is still running. */
-    private String claim() throws IOException {
+    private String claim() {
         if (folder.getFileSystem() instanceof VirtualDisk) {
             return "";
         }
-        String found = read(channel);
+        String found = read();
         String pid = pidIn(found);
         boolean held = !pid.isEmpty()
                 && ProcessHandle.of(Long.parseLong(pid))
@@ -74,13 +61,13 @@ final class FolderLock implements AutoCloseable {
                         .filter(other -> other.info().command().isPresent() && found.equals(claimOf(other)))
                         .isPresent();
         if (held) {
-            channel.close();
+            file.close();
             throw inUse(folder, "process " + pid);
         }
         String own = claimOf(ProcessHandle.current());
         try {
-            channel.truncate(0);
-            channel.write(ByteBuffer.wrap(own.getBytes(StandardCharsets.US_ASCII)), 0);
+            file.channel().truncate(0);
+            file.channel().write(ByteBuffer.wrap(own.getBytes(StandardCharsets.US_ASCII)), 0);
             return own;
         } catch (IOException ignored) {
             // The disk is full. The lock is held regardless.
@@ -91,8 +78,8 @@ final class FolderLock implements AutoCloseable {
     /** The start time tells a process from a later one with its id, and the key tells the file from its copy in a backup. */
     private String claimOf(ProcessHandle process) {
         long startMs = process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
-        int file = (fileKey == null ? folder : fileKey).toString().hashCode();
-        return process.pid() + "\n" + Long.toHexString(startMs * 0x9e37_79b9_7f4a_7c15L + file) + "\n";
+        int key = file.identity().toString().hashCode();
+        return process.pid() + "\n" + Long.toHexString(startMs * 0x9e37_79b9_7f4a_7c15L + key) + "\n";
     }
 
     /**
@@ -101,36 +88,19 @@ final class FolderLock implements AutoCloseable {
      * @throws IOException if one has; its files may then differ from what this process knows of them
      */
     void requireClaim() throws IOException {
-        if (!claim.isEmpty() && !claim.equals(readFully(channel))) {
+        if (!claim.isEmpty() && !claim.equals(read(file.channel()))) {
             throw new FileSystemException(
                     folder.toString(), null, "another process has opened it meanwhile, so this one must be restarted");
         }
     }
 
-    /** Releases a new lock if its file cannot be examined, because that lock would never count as intact. */
-    private @Nullable Object keyOf(FileChannel locked) throws IOException {
-        try {
-            return currentKey();
-        } catch (IOException e) {
-            locked.close();
-            throw e;
-        }
-    }
-
-    private @Nullable Object currentKey() throws IOException {
-        return Files.readAttributes(folder.resolve(NAME), BasicFileAttributes.class)
-                .fileKey();
-    }
-
     /**
      * Tests whether the locked file is still in the folder. It is not if the folder was removed.
      *
-     * @throws IOException if that is unknown; a renewal would then open the same file again, which releases the lock
+     * @throws IOException if that is unknown; a renewal would then release a lock that is still valid
      */
     boolean isIntact() throws IOException {
-        return FileTrees.attributes(folder.resolve(NAME))
-                .filter(file -> Objects.equals(fileKey, file.fileKey()))
-                .isPresent();
+        return file.isIntact();
     }
 
     /**
@@ -139,16 +109,9 @@ final class FolderLock implements AutoCloseable {
      * @throws IOException if another process has locked it first
      */
     void renew() throws IOException {
-        FileChannel next;
+        file.close();
         try {
-            next = lock(folder);
-        } catch (PeerException taken) {
-            throw new IOException(taken.getMessage(), taken);
-        }
-        fileKey = keyOf(next);
-        channel.close();
-        channel = next;
-        try {
+            file = lock(folder);
             claim = claim();
         } catch (PeerException taken) {
             throw new IOException(taken.getMessage(), taken);
@@ -162,36 +125,25 @@ final class FolderLock implements AutoCloseable {
      * @throws IOException if the folder is not writable
      */
     static FolderLock acquire(Path folder) throws IOException {
-        Path real = folder.toRealPath();
-        // A simulated process can end without the JVM, so only its file lock counts.
-        if (!(real.getFileSystem() instanceof VirtualDisk) && !HELD.add(real)) {
-            throw inUse(folder, "this process already");
-        }
-        try {
-            return new FolderLock(real, lock(folder));
-        } catch (IOException | RuntimeException e) {
-            HELD.remove(real);
-            throw e;
-        }
+        return new FolderLock(folder);
     }
 
-    private static FileChannel lock(Path folder) throws IOException {
-        FileChannel channel = FileChannel.open(
-                folder.resolve(NAME),
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                OwnerOnly.file(folder));
+    private static LockedFile lock(Path folder) throws IOException {
+        Path path = folder.resolve(NAME);
+        return LockedFile.tryLock(path, LockedFile.Option.OWNER_ONLY).orElseThrow(() -> inUse(folder, holderOf(path)));
+    }
+
+    private static String holderOf(Path path) {
         try {
-            if (channel.tryLock(PID_BYTES, 1, /* shared= */ false) == null) {
-                String holder = pidIn(read(channel));
-                throw inUse(folder, holder.isEmpty() ? "another process" : "process " + holder);
+            if (path.getFileSystem() instanceof VirtualDisk || LockedFile.isHeldByThisProcess(path)) {
+                return "this process already";
             }
-            return channel;
-        } catch (OverlappingFileLockException own) {
-            channel.close();
-            throw inUse(folder, "this process already");
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
+            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+                String pid = pidIn(read(channel));
+                return pid.isEmpty() ? "another process" : "process " + pid;
+            }
+        } catch (IOException unreadable) {
+            return "another process";
         }
     }
 
@@ -202,17 +154,16 @@ final class FolderLock implements AutoCloseable {
                         + "; stop that one, or use another folder: two peers with one identity disturb each other");
     }
 
-    private static String read(FileChannel channel) {
+    private String read() {
         try {
-            return readFully(channel);
-        } catch (IOException locked) {
-            // Earlier releases lock the whole file.
+            return read(file.channel());
+        } catch (IOException unreadable) {
             return "";
         }
     }
 
-    private static String readFully(FileChannel channel) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES);
+    private static String read(FileChannel channel) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(LockedFile.READABLE_BYTES);
         channel.read(bytes, 0);
         return new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
     }
@@ -227,12 +178,11 @@ final class FolderLock implements AutoCloseable {
         // An interrupt would close the channel with the claim in place, which would exclude others until this process
         // ends.
         boolean interrupted = Thread.interrupted();
-        try (FileChannel locked = channel) {
-            if (!claim.isEmpty() && claim.equals(read(locked))) {
-                locked.truncate(0);
+        try (LockedFile locked = file) {
+            if (!claim.isEmpty() && claim.equals(read())) {
+                locked.channel().truncate(0);
             }
         } finally {
-            HELD.remove(folder);
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -1,4 +1,7 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.LogFolder;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.FileJournal;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;

@@ -1,4 +1,5 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;

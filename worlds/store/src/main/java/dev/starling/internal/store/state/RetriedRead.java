@@ -1,4 +1,5 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.AtomicFile;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.retry.Backoff;

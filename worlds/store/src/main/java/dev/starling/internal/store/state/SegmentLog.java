@@ -1,4 +1,6 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.AppendOnlyFile;
+import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
@@ -98,10 +100,8 @@ public final class SegmentLog implements Closeable {
     private Recovery recovery = new Recovery(0, 0, 0, 0, 0);
     private @Nullable IOException readError;
     private long liveBytes;
-    private @Nullable LogFile active;
-    private boolean activeIsNew;
+    private @Nullable AppendOnlyFile active;
     private boolean unforced;
-    private int written;
     private @Nullable Tail tail;
     private @Nullable Segment previousRunSegment;
     private int previousRunBytes;
@@ -394,10 +394,7 @@ public final class SegmentLog implements Closeable {
 
     private void flush() throws IOException {
         if (active != null && buffer.position() > 0) {
-            buffer.flip();
-            int count = buffer.remaining();
-            active.write(buffer, written);
-            written += count;
+            active.append(buffer.flip());
             buffer.clear();
         }
     }
@@ -408,13 +405,9 @@ public final class SegmentLog implements Closeable {
             return;
         }
         flush();
-        active.force();
-        if (activeIsNew) {
-            folder.force();
-            activeIsNew = false;
-        }
+        active.sync();
         unforced = false;
-        Tail synced = new Tail(segments.getLast().number, written);
+        Tail synced = new Tail(segments.getLast().number, (int) active.length());
         tail = synced;
         SyncedLength.write(folder, synced);
     }
@@ -457,18 +450,12 @@ public final class SegmentLog implements Closeable {
             begin();
             return;
         }
-        written = newest.size;
         tail = new Tail(newest.number, newest.size);
-        active = folder.openExisting(newest.name());
-        active.truncate(newest.size);
-        if (provenBytes < newest.size) {
-            // The previous run may have failed to sync these records, and a further sync would skip them.
-            byte[] doubtful = folder.read(newest.name(), provenBytes, newest.size - provenBytes);
-            active.write(ByteBuffer.wrap(doubtful), provenBytes);
-        }
-        // The previous run may not have synced the data or the directory entry, so the next sync includes both.
+        active = new AppendOnlyFile(folder, newest.name());
+        active.resume(newest.size, provenBytes);
+        active.open();
+        // The previous run may not have synced its records.
         unforced = true;
-        activeIsNew = true;
     }
 
     private void roll() throws IOException {
@@ -479,12 +466,10 @@ public final class SegmentLog implements Closeable {
 
     private void begin() throws IOException {
         Segment next = new Segment(segments.isEmpty() ? 1 : segments.getLast().number + 1);
-        active = folder.open(next.name());
+        active = new AppendOnlyFile(folder, next.name());
+        active.open();
         segments.addLast(next);
         tail = new Tail(next.number, 0);
-        activeIsNew = true;
-        written = 0;
-        active.truncate(0);
     }
 
     /** Compacts the oldest segment: copies its live records to the active segment, syncs them, and then deletes it. */
@@ -539,7 +524,7 @@ public final class SegmentLog implements Closeable {
     }
 
     private void closeActive() throws IOException {
-        LogFile file = active;
+        AppendOnlyFile file = active;
         active = null;
         if (file != null) {
             file.close();

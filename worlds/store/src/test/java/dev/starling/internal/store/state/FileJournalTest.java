@@ -1,4 +1,5 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.FileJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -50,7 +51,7 @@ class FileJournalTest {
             entries.add(Bytes.wrap(entry));
         }
         FileJournal journal = open(folder);
-        journal.replaceByGroup(entries.subList(0, 4));
+        journal.replace(entries.subList(0, 4));
         for (Bytes entry : entries.subList(4, 8)) {
             journal.append(entry);
             journal.write();
@@ -108,12 +109,12 @@ class FileJournalTest {
         folder.plant("journal", folder.read("journal", 5));
         journal.append(SECOND);
         journal.write();
-        assertThat(journal.losses()).isEqualTo(1);
-        assertThat(journal.isLost()).isTrue();
+        assertThat(journal.status().losses()).isEqualTo(1);
+        assertThat(journal.status().lost()).isTrue();
 
         journal.replace(SNAPSHOT);
         journal.write();
-        assertThat(journal.isLost()).isFalse();
+        assertThat(journal.status().lost()).isFalse();
         assertThat(open(folder).entries()).containsExactly(SNAPSHOT);
     }
 
@@ -121,7 +122,7 @@ class FileJournalTest {
     void an_interrupted_group_is_discarded_as_a_whole() throws IOException {
         FileJournal journal = open(folder);
         journal.append(FIRST);
-        journal.appendGroup(List.of(SECOND, THIRD));
+        journal.append(List.of(SECOND, THIRD));
         journal.write();
         folder.plant("journal", folder.read("journal", encode(List.of(FIRST, SECOND)).length));
         folder.delete("journal.parity");

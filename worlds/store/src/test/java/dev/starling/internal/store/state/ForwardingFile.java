@@ -1,4 +1,5 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.LogFile;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

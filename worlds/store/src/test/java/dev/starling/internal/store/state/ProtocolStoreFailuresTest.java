@@ -1,4 +1,7 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.LateLoad;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.FileJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,16 +47,22 @@ class ProtocolStoreFailuresTest {
         FileJournal journal = journal();
         assertThat(journal.entries()).isEmpty();
         assertThat(journal.isEmpty()).isFalse();
-        assertThat(journal.hasUnread()).isTrue();
-        assertThat(journal.reread()).isEmpty();
+        assertThat(journal.status().unread()).isTrue();
+        List<Bytes> late = new ArrayList<>();
+        LateLoad<List<Bytes>> receiver = (entries, merged) -> {
+            late.addAll(entries);
+            merged.run();
+        };
+        journal.retryRead(receiver);
+        assertThat(journal.status().unread()).isTrue();
         assertThat(warnings).singleElement().asString().contains("cannot read /faulty/journal");
 
         folder.mode(FaultyFolder.Mode.FINE);
         journal.replace(SECOND);
         journal.write();
-        assertThat(journal.reread()).contains(List.of(FIRST, SECOND));
-        journal.markRead();
-        assertThat(AnotherThread.call(journal::hasUnread)).isFalse();
+        journal.retryRead(receiver);
+        assertThat(late).containsExactly(FIRST, SECOND);
+        assertThat(AnotherThread.call(journal::status).unread()).isFalse();
     }
 
     @Test
@@ -61,7 +70,7 @@ class ProtocolStoreFailuresTest {
         FileJournal journal = journalWith(FIRST);
         folder.delete("journal");
         journal.renewed();
-        assertThat(AnotherThread.call(journal::isLost)).isTrue();
+        assertThat(AnotherThread.call(journal::status).lost()).isTrue();
         assertThat(journal.append(SECOND)).isFalse();
         journal.replace(FIRST);
         assertThat(journal.append(SECOND)).isTrue();

@@ -1,4 +1,5 @@
 package dev.starling.internal.store.state;
+import dev.starling.internal.host.store.LogFolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;

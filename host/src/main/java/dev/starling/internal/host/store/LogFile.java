@@ -1,4 +1,4 @@
-package dev.starling.internal.store.state;
+package dev.starling.internal.host.store;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,10 +1,10 @@
-package dev.starling.internal.store.state;
+package dev.starling.internal.host.store;
 
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.SortedSet;
 
-/** The file system operations that the stores need. Tests substitute it, like {@link LogFile}. */
+/** The file system operations that the stores need. The folder is on a real or simulated disk, or in memory. */
 public interface LogFolder {
     /** Returns the names of the files, or none if the folder does not exist. */
     SortedSet<String> names() throws IOException;
@@ -56,4 +56,9 @@ public interface LogFolder {
 
     /** Returns the folder's path for messages. */
     String path();
+
+    /** Returns the reason of a failure for messages. */
+    default String describe(IOException failure) {
+        return String.valueOf(failure.getMessage());
+    }
 }

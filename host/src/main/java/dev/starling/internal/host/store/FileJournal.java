@@ -1,9 +1,8 @@
-package dev.starling.internal.store.state;
+package dev.starling.internal.host.store;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.host.store.Journal;
-import dev.starling.internal.store.state.JournalFormat.Frame;
-import dev.starling.internal.store.state.JournalFormat.Layout;
+import dev.starling.internal.host.store.JournalFormat.Frame;
+import dev.starling.internal.host.store.JournalFormat.Layout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A journal in the file {@code journal} of a protocol store's folder ({@link JournalFormat}, {@link JournalParity}). Its user changes it from any
  * thread, and the store's thread writes. Entries stay in memory until they are durable, so a failed write loses none.
  */
-final class FileJournal implements Journal {
+public final class FileJournal implements Journal {
     private static final String NAME = "journal";
     /** An empty file that marks a loss of entries, which is reported at each opening until the user deletes it. */
     private static final String INCOMPLETE = NAME + ".incomplete";
@@ -27,16 +26,15 @@ final class FileJournal implements Journal {
     private static final long UNKNOWN = -1;
 
     private final LogFolder folder;
+    private final AppendOnlyFile log;
     private final JournalParity parity;
     private final Runnable changed;
     private final Consumer<? super String> warnings;
 
-    /** Guards the file and the next six fields. It is taken before {@link #lock}. */
+    /** Guards the file and the next five fields. It is taken before {@link #lock}. */
     private final ReentrantLock fileLock = new ReentrantLock();
     /** The file offset of the next frame. */
     private long length = UNKNOWN;
-    /** Whether the folder's entry for the file is known to be durable. */
-    private boolean linked;
     /** The length up to which the parity covers the file. */
     private long covered;
     /** The file's damage, with the repaired blocks by position, until the file has been mended or replaced. */
@@ -50,7 +48,7 @@ final class FileJournal implements Journal {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final List<Frame> queued = new ArrayList<>();
-    private volatile long queuedBytes;
+    private long queuedBytes;
     private boolean verifying;
     /** Whether the queued entries replace the file's instead of following them. */
     private boolean replacing;
@@ -67,8 +65,9 @@ final class FileJournal implements Journal {
      *
      * @param changed called when there is something to write; it must not block
      */
-    FileJournal(LogFolder folder, Runnable changed, Consumer<? super String> warnings) {
+    public FileJournal(LogFolder folder, Runnable changed, Consumer<? super String> warnings) {
         this.folder = folder;
+        log = new AppendOnlyFile(folder, NAME);
         parity = new JournalParity(folder, NAME);
         this.changed = changed;
         this.warnings = warnings;
@@ -95,7 +94,7 @@ final class FileJournal implements Journal {
                 }
             } catch (IOException e) {
                 readable = false;
-                warnings.accept("cannot read " + path() + ": " + StorageProblem.reason(e)
+                warnings.accept("cannot read " + path() + ": " + folder.describe(e)
                         + ". Continuing without its entries until it can be read.");
             }
             lock.lock();
@@ -122,31 +121,20 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public boolean hasUnread() {
-        lock.lock();
-        try {
-            return unread;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    @Override
-    public Optional<List<Bytes>> reread() {
+    public void retryRead(LateLoad<List<Bytes>> receiver) {
+        List<Bytes> entries = new ArrayList<>();
         fileLock.lock();
         try {
-            List<Bytes> entries = new ArrayList<>();
             readFile(entries::add);
-            return Optional.of(entries);
         } catch (IOException alreadyReported) {
-            return Optional.empty();
+            return;
         } finally {
             fileLock.unlock();
         }
+        receiver.merge(entries, this::markRead);
     }
 
-    @Override
-    public void markRead() {
+    private void markRead() {
         lock.lock();
         try {
             unread = false;
@@ -226,7 +214,7 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public boolean appendGroup(List<Bytes> entries) {
+    public boolean append(List<Bytes> entries) {
         lock.lock();
         try {
             if (lost) {
@@ -240,7 +228,6 @@ final class FileJournal implements Journal {
         return true;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // The lock guards the writes.
     private void enqueue(List<Bytes> group) {
         for (int i = 0; i < group.size(); i++) {
             Frame frame = new Frame(group.get(i), /* continued= */ i < group.size() - 1);
@@ -250,7 +237,7 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public void replaceByGroup(List<Bytes> entries) {
+    public void replace(List<Bytes> entries) {
         lock.lock();
         try {
             queued.clear();
@@ -266,11 +253,6 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public long queuedBytes() {
-        return queuedBytes;
-    }
-
-    @Override
     public void verify() {
         lock.lock();
         try {
@@ -281,27 +263,17 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public boolean isLost() {
+    public Status status() {
         lock.lock();
         try {
-            return lost;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    @Override
-    public long losses() {
-        lock.lock();
-        try {
-            return losses;
+            return new Status(queuedBytes, lost, losses, unread);
         } finally {
             lock.unlock();
         }
     }
 
     /** Returns whether there is something to write. */
-    boolean isWaiting() {
+    public boolean isWaiting() {
         lock.lock();
         try {
             return replacing || verifying || !queued.isEmpty();
@@ -311,7 +283,7 @@ final class FileJournal implements Journal {
     }
 
     /** Makes the queued changes durable. After a failure, they are still queued. */
-    void write() throws IOException {
+    public void write() throws IOException {
         if (!isWaiting()) {
             return;
         }
@@ -367,7 +339,6 @@ final class FileJournal implements Journal {
             }
             return;
         }
-        long end = length;
         preserveDamage();
         try (LogFile file = folder.openExisting(NAME)) {
             if (damage != null) {
@@ -376,21 +347,16 @@ final class FileJournal implements Journal {
                 shortened();
                 return;
             }
-            if (!frames.isEmpty() || !linked) {
-                file.truncate(length);
-                if (!linked) {
-                    // An earlier process may have failed to sync these bytes, and a further sync would skip them.
-                    copy(covered, length, file);
-                }
-                end = JournalFormat.write(frames, file, length);
-                file.force();
+        }
+        if (!frames.isEmpty() || !log.isNameSynced()) {
+            try (log) {
+                // Once this process has synced the file, only its own failed appends are in doubt.
+                log.resume(length, log.isNameSynced() ? length : covered);
+                JournalFormat.write(frames, log::append);
+                log.sync();
             }
+            length = log.length();
         }
-        if (!linked) {
-            folder.force();
-            linked = true;
-        }
-        length = end;
         cover();
     }
 
@@ -425,17 +391,8 @@ final class FileJournal implements Journal {
         if (damage == null || preserved || !folder.names().contains(NAME)) {
             return;
         }
-        long size = folder.size(NAME);
-        new AtomicFile(folder, new AtomicFile(folder, NAME).damagedName()).replace(aside -> copy(0, size, aside));
+        log.preserveDamaged();
         preserved = true;
-    }
-
-    /** Writes a range of the journal to the same position of a file. */
-    private void copy(long from, long until, LogFile to) throws IOException {
-        for (long at = from; at < until; at += JournalBytes.WINDOW_BYTES) {
-            int count = (int) Math.min(JournalBytes.WINDOW_BYTES, until - at);
-            to.write(ByteBuffer.wrap(folder.read(NAME, at, count)), at);
-        }
     }
 
     private void replaceFile(List<Frame> frames) throws IOException {
@@ -446,15 +403,15 @@ final class FileJournal implements Journal {
         parity.delete();
         covered = 0;
         if (frames.isEmpty()) {
+            log.onReplaced();
             deleteFiles();
             unmarkedLoss = false;
         } else {
-            new AtomicFile(folder, NAME).replace(file -> JournalFormat.write(frames, file, 0));
+            log.replace(file -> JournalFormat.write(frames, file));
         }
         damage = null;
         preserved = false;
-        length = frames.stream().mapToLong(Frame::bytes).sum();
-        linked = length > 0;
+        length = log.length();
         cover();
     }
 
@@ -484,7 +441,7 @@ final class FileJournal implements Journal {
     }
 
     /** Resets the file state after the state folder was restored. A damaged or unread file may still exist, and stays protected. */
-    void renewed() {
+    public void renewed() {
         fileLock.lock();
         lock.lock();
         try {
@@ -493,7 +450,7 @@ final class FileJournal implements Journal {
                 lost |= !replacing;
             }
             length = UNKNOWN;
-            linked = false;
+            log.onReplaced();
         } finally {
             lock.unlock();
             fileLock.unlock();

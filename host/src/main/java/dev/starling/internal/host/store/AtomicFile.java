@@ -1,4 +1,4 @@
-package dev.starling.internal.store.state;
+package dev.starling.internal.host.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A file that is replaced atomically: the new content is written under a temporary name, synced and renamed, and then
- * the folder is synced. The last line is a checksum of the preceding bytes.
+ * the folder is synced. The temporary name is fixed, so the caller must hold a lock. The files of a state folder end with a {@link #checksumLine}.
  */
 public final class AtomicFile {
     private static final String CHECK = "crc32c ";
@@ -21,7 +21,7 @@ public final class AtomicFile {
     public static final class CorruptFileException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        CorruptFileException(String message) {
+        public CorruptFileException(String message) {
             super(message);
         }
     }
@@ -29,7 +29,7 @@ public final class AtomicFile {
     private final LogFolder folder;
     private final String name;
 
-    AtomicFile(LogFolder folder, String name) {
+    public AtomicFile(LogFolder folder, String name) {
         this.folder = folder;
         this.name = name;
     }
@@ -39,29 +39,31 @@ public final class AtomicFile {
      *
      * @throws java.nio.file.NoSuchFileException if it does not exist
      */
-    byte[] read(int bytesMax) throws IOException {
+    public byte[] read(int bytesMax) throws IOException {
         return folder.read(name, bytesMax);
     }
 
     /** Writes the content of a new file. */
-    interface Content {
+    public interface Content {
         void writeTo(LogFile file) throws IOException;
     }
 
-    void replace(byte[] bytes) throws IOException {
+    public void replace(byte[] bytes) throws IOException {
         replace(file -> file.write(ByteBuffer.wrap(bytes), 0));
     }
 
-    void replace(Content content) throws IOException {
+    public void replace(Content content) throws IOException {
         String next = name + ".new";
         try (LogFile file = folder.open(next)) {
             file.truncate(0);
             content.writeTo(file);
             file.force();
         } catch (IOException e) {
-            if (StorageProblem.of(e) == StorageProblem.FULL || StorageProblem.of(e) == StorageProblem.QUOTA) {
-                // The incomplete file would take the last space from smaller writes.
+            try {
+                // On a full disk, the incomplete file would take the last space from smaller writes.
                 folder.delete(next);
+            } catch (IOException stillFailing) {
+                e.addSuppressed(stillFailing);
             }
             throw e;
         }
@@ -70,7 +72,7 @@ public final class AtomicFile {
     }
 
     /** Returns a name for the damaged file that no earlier damaged file has. */
-    String damagedName() throws IOException {
+    public String damagedName() throws IOException {
         Set<String> names = folder.names();
         String aside = name + ".damaged";
         for (int number = 2; names.contains(aside); number++) {
@@ -80,18 +82,18 @@ public final class AtomicFile {
     }
 
     /** Renames a damaged file, and returns a clause that describes the outcome. */
-    String moveAside() {
+    public String moveAside() {
         try {
             String aside = damagedName();
             folder.rename(name, aside);
             return "it is kept as " + aside;
         } catch (IOException e) {
-            return "it stays where it is (" + StorageProblem.reason(e) + ")";
+            return "it stays where it is (" + folder.describe(e) + ")";
         }
     }
 
     /** Renames the file, if it exists, for a manual recovery. At the limit on such files, the newest is replaced. */
-    void keepUnread(Consumer<? super String> warnings) throws IOException {
+    public void keepUnread(Consumer<? super String> warnings) throws IOException {
         Set<String> names = folder.names();
         if (names.contains(name)) {
             String aside = name + ".unread";
@@ -107,12 +109,12 @@ public final class AtomicFile {
         }
     }
 
-    String path() {
+    public String path() {
         return folder.path() + "/" + name;
     }
 
     /** Returns the checksum line for the content. */
-    static byte[] checksumLine(byte[] content, int length) {
+    public static byte[] checksumLine(byte[] content, int length) {
         CRC32C crc = new CRC32C();
         crc.update(content, 0, length);
         return String.format(Locale.ROOT, CHECK + "%08x\n", crc.getValue()).getBytes(StandardCharsets.US_ASCII);
@@ -123,7 +125,7 @@ public final class AtomicFile {
      *
      * @throws CorruptFileException if the checksum is wrong
      */
-    static int verifiedLength(byte[] bytes) throws CorruptFileException {
+    public static int verifiedLength(byte[] bytes) throws CorruptFileException {
         int length = bytes.length - CHECK_BYTES;
         if (length < 0 || !java.util.Arrays.equals(checksumLine(bytes, length), tail(bytes, length))) {
             throw new CorruptFileException("its checksum is wrong");

@@ -1,7 +1,6 @@
-package dev.starling.internal.store.state;
+package dev.starling.internal.host.store;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.host.store.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,15 +41,14 @@ final class JournalFormat {
 
     private JournalFormat() {}
 
-    /** Writes frames through a buffer of bounded size, and returns the position after them. */
-    static long write(List<Frame> frames, LogFile file, long position) throws IOException {
+    /** Writes frames through a buffer of bounded size. */
+    static void write(List<Frame> frames, AppendOnlyFile.Sink file) throws IOException {
         long total = frames.stream().mapToLong(Frame::bytes).sum();
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(total, BUFFER_BYTES));
-        long at = position;
         for (Frame frame : frames) {
             byte[] entry = frame.entry.backingArray();
             if (buffer.remaining() < frame.bytes()) {
-                at = flush(buffer, file, at);
+                flush(buffer, file);
             }
             int start = buffer.position();
             buffer.putInt(entry.length | (frame.continued ? CONTINUED : 0)).putInt(checksum(entry, 0, entry.length));
@@ -58,21 +56,18 @@ final class JournalFormat {
             if (buffer.remaining() >= entry.length) {
                 buffer.put(entry);
             } else {
-                at = flush(buffer, file, at);
-                file.write(ByteBuffer.wrap(entry), at);
-                at += entry.length;
+                flush(buffer, file);
+                file.append(ByteBuffer.wrap(entry));
             }
         }
-        return flush(buffer, file, at);
+        flush(buffer, file);
     }
 
-    private static long flush(ByteBuffer buffer, LogFile file, long position) throws IOException {
-        int count = buffer.position();
-        if (count > 0) {
-            file.write(buffer.flip(), position);
+    private static void flush(ByteBuffer buffer, AppendOnlyFile.Sink file) throws IOException {
+        if (buffer.position() > 0) {
+            file.append(buffer.flip());
             buffer.clear();
         }
-        return position + count;
     }
 
     /**
