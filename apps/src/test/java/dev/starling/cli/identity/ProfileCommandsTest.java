@@ -112,11 +112,19 @@ class ProfileCommandsTest {
         String text = "# Grüße\nbootstrap = \"192.0.2.7:9001\"\n";
         for (byte[] saved : List.of(
                 ("\ufeff" + text.replace("\n", "\r\n")).getBytes(UTF_8),
-                text.replace('\n', '\r').getBytes(UTF_8),
-                text.getBytes(UTF_16))) {
+                text.replace('\n', '\r').getBytes(UTF_8))) {
             Files.write(home.resolve("config.toml"), saved);
             assertThat(ticket().bootstrap()).containsExactly(Multiaddr.parse("/ip4/192.0.2.7/tcp/9001"));
         }
+    }
+
+    @Test
+    void a_file_in_utf_16_stops_a_command_that_would_use_its_settings() throws IOException {
+        run("init");
+        Files.writeString(home.resolve("config.toml"), "bootstrap = \"192.0.2.7:9001\"\n", UTF_16);
+        Cli.Result result = run("id");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("config.toml", "it is UTF-16 text; save it as UTF-8");
     }
 
     @Test

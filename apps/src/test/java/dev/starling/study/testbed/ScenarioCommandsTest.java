@@ -164,7 +164,7 @@ class ScenarioCommandsTest {
         Path file = folder.resolve("run.jsonl");
         new Cli().call("testbed", "run", "slow-peer", "--record", file.toString());
         String text = Files.readString(file);
-        Files.write(file, ('\ufeff' + text).getBytes(StandardCharsets.UTF_16LE));
+        Files.write(file, ('\ufeff' + text).getBytes(StandardCharsets.UTF_8));
         Result marked = new Cli().call("testbed", "replay", file.toString(), "--json");
         assertThat(marked.lines().getLast()).as(marked.err()).contains("\"exact\":true");
         Files.writeString(file, text.substring(0, text.lastIndexOf("traceHash")));

@@ -91,7 +91,7 @@ public final class InspectCommand extends CliCommand {
                 switch (line.problem()) {
                     case NONE -> convert(line.text(), out);
                     case TOO_LONG -> refuse("line-too-long", line.problem().text, out);
-                    case NOT_UTF_8 -> refuse("bad-text", line.problem().text, out);
+                    case NOT_UTF_8, UTF_16 -> refuse("bad-text", line.problem().text, out);
                 }
                 if (!lines.hasBuffered()) {
                     // An interactive caller gets each result before it writes the next line.

@@ -1,6 +1,6 @@
 package dev.starling.cli.host;
+import java.util.Locale;
 
-import dev.starling.cli.frame.Decimals;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
@@ -36,7 +36,7 @@ record OwnPingPath(HostSession session, PathWatch paths, HostSession.TimedConnec
 
     @Override
     public String text() {
-        return "connected in " + Decimals.text(PingCommand.ms(first.took()), 1) + " ms"
+        return String.format(Locale.ROOT, "connected in %.1f ms", PingCommand.ms(first.took()))
                 + paths.text(first.connection());
     }
 }

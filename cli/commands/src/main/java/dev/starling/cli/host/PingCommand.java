@@ -1,4 +1,5 @@
 package dev.starling.cli.host;
+import java.util.Locale;
 
 import static dev.starling.internal.core.util.Nanos.MS;
 
@@ -6,7 +7,6 @@ import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Decimals;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
@@ -180,7 +180,7 @@ public final class PingCommand extends CliCommand {
         tally.rttsMs.add(rttMs);
         console.result(
                 () -> JsonLine.event("pong").with("seq", sequence).with("rttMs", rttMs),
-                () -> "pong " + sequence + " from " + path.remote() + ": " + Decimals.text(rttMs, 3) + " ms");
+                () -> String.format(Locale.ROOT, "pong %d from %s: %.3f ms", sequence, path.remote(), rttMs));
     }
 
     private static void lost(int sequence, String reason, Console console) {
@@ -206,8 +206,7 @@ public final class PingCommand extends CliCommand {
                 () -> received + " of " + tally.sent + " answered"
                         + (received == 0
                                 ? ""
-                                : ", min/mean/max " + Decimals.text(min, 3) + "/" + Decimals.text(mean, 3) + "/"
-                                        + Decimals.text(max, 3) + " ms")
+                                : String.format(Locale.ROOT, ", min/mean/max %.3f/%.3f/%.3f ms", min, mean, max))
                         + ", " + console.withOptions(path.text()));
     }
 

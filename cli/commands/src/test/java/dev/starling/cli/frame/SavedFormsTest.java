@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Text as people save it, and text from remote peers on its way to the terminal. */
 class SavedFormsTest {
     @Test
-    void records_are_the_same_with_every_line_ending_and_encoding() throws IOException {
+    void records_are_the_same_with_every_line_ending_and_utf_16_is_refused() throws IOException {
         for (String ending : List.of("\n", "\r\n", "\r")) {
             for (Charset charset :
                     List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
@@ -27,11 +27,11 @@ class SavedFormsTest {
                     LineInput lines = LineInput.withAnyEnding(new ByteArrayInputStream(text.getBytes(charset)));
                     List<String> read = new ArrayList<>();
                     for (LineInput.Line line = lines.next(); line != null; line = lines.next()) {
-                        read.add(line.text());
+                        read.add(line.text() + line.problem().text);
                     }
                     assertThat(read)
                             .as("%s in %s", TerminalText.inline(text), charset)
-                            .containsExactly("10", "", "grün");
+                            .isEqualTo(charset.equals(StandardCharsets.UTF_8) ? List.of("10", "", "grün") : List.of(LineInput.Problem.UTF_16.text));
                 }
             }
         }

@@ -81,7 +81,6 @@ class SecretTest {
             assertThat(inFile("nest-42é" + end, UTF_8)).isEqualTo(NEST);
         }
         assertThat(inFile("\ufeffnest-42é\r\n", UTF_8)).isEqualTo(NEST);
-        assertThat(inFile("\ufeffnest-42é\r\n", UTF_16LE)).isEqualTo(NEST);
         assertThat(err.toString(UTF_8)).isEmpty();
     }
 
@@ -93,6 +92,7 @@ class SecretTest {
 
     @Test
     void what_is_not_utf_8_opens_no_group_at_all() {
+        assertThatThrownBy(() -> inFile("\ufeffnest-42é\r\n", UTF_16LE)).hasMessageContaining("it is UTF-16");
         assertThatThrownBy(() -> inFile("nest-42é", ISO_8859_1))
                 .isInstanceOf(CommandFailed.class)
                 .hasMessageContaining("byte 8 (0xe9) is not UTF-8");

@@ -49,9 +49,7 @@ public final class FleetBackup {
 
     /** Returns the members that a key file names. A file of an earlier release names none. */
     public static List<Ticket> members(Path file) {
-        // An editor may have saved the file as UTF-16.
-        return new String(TomlFile.bytesOf(file), StandardCharsets.ISO_8859_1)
-                .replace("\0", "")
+        return new String(TomlFile.bytesOf(file), StandardCharsets.UTF_8)
                 .lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith(MEMBER))

@@ -1,4 +1,5 @@
 package dev.starling.node.profile;
+import dev.starling.internal.core.text.Texts;
 
 import dev.starling.peer.PeerException;
 import java.nio.charset.StandardCharsets;
@@ -45,8 +46,12 @@ final class TomlRecovery {
         try {
             decoded = TomlFile.decode(file, bytes);
         } catch (PeerException wrongEncoding) {
+            if (Texts.isUtf16(bytes, bytes.length)) {
+                // No setting is readable, so a command must not run as if only one were invalid.
+                throw wrongEncoding;
+            }
             addUnplaced(wrongEncoding);
-            decoded = new String(bytes, StandardCharsets.UTF_8).replace("\ufeff", "");
+            decoded = Texts.decodeLeniently(bytes);
         }
         text = decoded.replaceAll("\r\n?", "\n");
     }

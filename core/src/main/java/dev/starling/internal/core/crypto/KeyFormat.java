@@ -78,17 +78,6 @@ public enum KeyFormat {
         // The protobuf tag is the backspace character, with which no text starts.
         return content.length > 0 && content[0] == PrivateKeyProtobuf.TYPE_TAG
                 ? PrivateKeyProtobuf.decode(Bytes.of(content))
-                : KeyTextParser.decode(text(content));
-    }
-
-    /** Decodes the file leniently. The key itself is ASCII, so the surrounding text does not need to be readable. */
-    private static String text(byte[] content) {
-        try {
-            return Texts.decode(content);
-        } catch (IllegalArgumentException anotherEncoding) {
-            // UTF-16 without a byte-order mark has zero bytes between ASCII characters.
-            String text = new String(content, StandardCharsets.ISO_8859_1);
-            return text.replace("\0", "").isEmpty() ? text : text.replace("\0", "");
-        }
+                : KeyTextParser.decode(Texts.decodeLeniently(content));
     }
 }

@@ -1,4 +1,5 @@
 package dev.starling.internal.core.text;
+import java.util.Locale;
 
 /** Formats byte counts for users. */
 public final class SizeText {
@@ -16,8 +17,6 @@ public final class SizeText {
         if (unit == 0) {
             return Math.round(value) + " B";
         }
-        // String.format would load the JDK's locale data.
-        long hundredths = Math.round(100 * value);
-        return hundredths / 100 + (hundredths % 100 < 10 ? ".0" : ".") + hundredths % 100 + " " + units[unit];
+        return String.format(Locale.ROOT, "%.2f %s", value, units[unit]);
     }
 }

@@ -1,4 +1,5 @@
 package dev.starling.internal.core.text;
+import java.nio.charset.CharacterCodingException;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -8,8 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Decodes text files as editors and shells save them: UTF-8 with or without a byte-order mark, and UTF-16 with a
- * byte-order mark, which Notepad and PowerShell write. Other encodings are rejected, because replacement characters
+ * Decodes text files, which are UTF-8 with or without a byte-order mark. Other encodings are rejected, because replacement characters
  * could make two different texts equal.
  */
 public final class Texts {
@@ -20,44 +20,43 @@ public final class Texts {
     /**
      * Decodes the bytes and removes the byte-order mark.
      *
-     * @throws IllegalArgumentException if the encoding is not supported; the message identifies the invalid byte and
+     * @throws IllegalArgumentException if the bytes are not UTF-8; the message identifies the invalid byte and
      *     suggests a fix, but does not quote the text
      */
     public static String decode(byte[] bytes) {
-        boolean little = starts(bytes, 0xff, 0xfe);
-        if (little || starts(bytes, 0xfe, 0xff)) {
-            return decode(bytes, 2, little ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE, "UTF-16");
+        String text = decodeLeniently(bytes);
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        try {
+            StandardCharsets.UTF_8.newDecoder().decode(in);
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(
+                    String.format(Locale.ROOT, "byte %d (0x%02x) is not UTF-8; save it as UTF-8", in.position() + 1, bytes[in.position()]),
+                    e);
         }
-        String text = decode(bytes, starts(bytes, 0xef, 0xbb, 0xbf) ? 3 : 0, StandardCharsets.UTF_8, "UTF-8");
         if (text.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("it has zero bytes, as UTF-16 without a byte-order mark does and"
-                    + " binary files do; save it as text in UTF-8");
+            throw new IllegalArgumentException("it has zero bytes, as UTF-16 and binary files do; save it as text in UTF-8");
         }
         return text;
     }
 
-    private static boolean starts(byte[] bytes, int... with) {
-        for (int i = 0; i < with.length; i++) {
-            if (i >= bytes.length || (bytes[i] & 0xff) != with[i]) {
-                return false;
-            }
+    /**
+     * Like {@link #decode}, but replaces invalid bytes. It suits a file of which only parts in ASCII count, such as a key with a comment.
+     *
+     * @throws IllegalArgumentException if the file is UTF-16
+     */
+    public static String decodeLeniently(byte[] bytes) {
+        if (isUtf16(bytes, bytes.length)) {
+            throw new IllegalArgumentException("it is UTF-16 text; save it as UTF-8");
         }
-        return true;
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.indexOf(MARK) == 0 ? text.substring(1) : text;
     }
 
-    private static String decode(byte[] bytes, int from, Charset charset, String name) {
-        ByteBuffer in = ByteBuffer.wrap(bytes, from, bytes.length - from);
-        CharBuffer out = CharBuffer.allocate(bytes.length - from + 1);
-        CoderResult result = charset.newDecoder().decode(in, out, true);
-        if (result.isError()) {
-            throw new IllegalArgumentException(String.format(
-                    Locale.ROOT,
-                    "byte %d (0x%02x) is not %s; save it as UTF-8",
-                    in.position() + 1,
-                    bytes[in.position()],
-                    name));
-        }
-        return out.flip().toString();
+    /** Returns whether a text begins with a byte-order mark or two Latin characters of UTF-16, so that its refusal can name the cause. */
+    public static boolean isUtf16(byte[] start, int length) {
+        boolean marked = length >= 2 && ((start[0] == (byte) 0xff && start[1] == (byte) 0xfe) || (start[0] == (byte) 0xfe && start[1] == (byte) 0xff));
+        boolean firstIsZero = length > 0 && start[0] == 0;
+        return marked || (length >= 4 && (start[1] == 0) != firstIsZero && (start[2] == 0) == firstIsZero && (start[3] == 0) != firstIsZero);
     }
 
     /** Removes leading and trailing spaces, line breaks and byte-order marks, which copied text often has. */

@@ -1,4 +1,5 @@
 package dev.starling.internal.core.crypto;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -87,13 +88,13 @@ final class KeyFormatTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IDENTITY", "PEM", "PROTOBUF"})
-    void a_key_is_the_same_however_an_editor_saved_it(KeyFormat format) {
+    void a_key_is_the_same_however_an_editor_saved_it_unless_it_is_utf_16(KeyFormat format) {
         String text = '\ufeff' + new String(format.encode(IDENTITY), US_ASCII).replace("\n", "\r\n");
         assertThat(KeyFormat.decode(text.getBytes(UTF_8))).isEqualTo(IDENTITY);
-        assertThat(KeyFormat.decode(text.getBytes(UTF_16LE))).isEqualTo(IDENTITY);
-        assertThat(KeyFormat.decode(text.getBytes(UTF_16BE))).isEqualTo(IDENTITY);
-        assertThat(KeyFormat.decode(text.substring(1).getBytes(UTF_16LE))).isEqualTo(IDENTITY);
-        assertThat(KeyFormat.decode(text.substring(1).getBytes(UTF_16BE))).isEqualTo(IDENTITY);
+        assertThatThrownBy(() -> KeyFormat.decode(text.getBytes(UTF_16LE))).hasMessageContaining("it is UTF-16");
+        assertThatThrownBy(() -> KeyFormat.decode(text.getBytes(UTF_16BE))).hasMessageContaining("it is UTF-16");
+        assertThatThrownBy(() -> KeyFormat.decode(text.substring(1).getBytes(UTF_16LE))).hasMessageContaining("it is UTF-16");
+        assertThatThrownBy(() -> KeyFormat.decode(text.substring(1).getBytes(UTF_16BE))).hasMessageContaining("it is UTF-16");
         assertThat(KeyFormat.decode(("Schlüssel:\n" + RFC_8410).getBytes(ISO_8859_1)))
                 .isEqualTo(decode(RFC_8410));
     }

@@ -12,15 +12,9 @@ class TextsTest {
     private static final String TEXT = "grüß dich, сирень 🐦\n";
 
     @Test
-    void utf_8_and_utf_16_with_their_marks_are_the_same_text() {
+    void a_byte_order_mark_is_not_a_part_of_the_text() {
         assertThat(Texts.decode(TEXT.getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
-        String marked = '\ufeff' + TEXT;
-        for (Charset charset :
-                new Charset[] {StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE}) {
-            assertThat(Texts.decode(marked.getBytes(charset)))
-                    .as(charset.name())
-                    .isEqualTo(TEXT);
-        }
+        assertThat(Texts.decode(('\ufeff' + TEXT).getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
         assertThat(Texts.decode(new byte[0])).isEmpty();
     }
 
@@ -31,9 +25,10 @@ class TextsTest {
         assertThatThrownBy(() -> Texts.decode(TEXT.getBytes(StandardCharsets.UTF_16LE)))
                 .hasMessageContaining("UTF-8");
         assertThatThrownBy(() -> Texts.decode("nest".getBytes(StandardCharsets.UTF_16LE)))
-                .hasMessageContaining("zero bytes");
+                .hasMessageContaining("it is UTF-16");
+        assertThatThrownBy(() -> Texts.decode(new byte[] {65, 66, 0})).hasMessageContaining("zero bytes");
         assertThatThrownBy(() -> Texts.decode(new byte[] {(byte) 0xff, (byte) 0xfe, 65}))
-                .hasMessageContaining("is not UTF-16");
+                .hasMessageContaining("it is UTF-16");
     }
 
     @Test

@@ -84,10 +84,10 @@ final class PemFile {
             throw new IOException(path + " is too large for a certificate file: it has more than 4 MiB");
         }
         try {
-            return Texts.decode(content);
-        } catch (IllegalArgumentException anotherEncoding) {
             // The text around the blocks may have any encoding.
-            return new String(content, StandardCharsets.ISO_8859_1);
+            return Texts.decodeLeniently(content);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("cannot read " + path + ": " + e.getMessage(), e);
         }
     }
 

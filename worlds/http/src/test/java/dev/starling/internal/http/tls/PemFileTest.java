@@ -1,4 +1,5 @@
 package dev.starling.internal.http.tls;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,10 +70,10 @@ class PemFileTest {
     }
 
     @Test
-    void a_file_that_an_editor_saved_in_utf_16_is_read() throws GeneralSecurityException, IOException {
+    void a_file_that_an_editor_saved_in_utf_16_is_refused() throws GeneralSecurityException, IOException {
         ECPrivateKey key = made("secp256r1");
         Path file = pem("PRIVATE KEY", key.getEncoded());
         Files.write(file, ('\ufeff' + Files.readString(file).replace("\n", "\r\n")).getBytes(UTF_16LE));
-        assertThat(PemFile.read(file).key()).isEqualTo(key);
+        assertThatThrownBy(() -> PemFile.read(file)).hasMessageContaining("it is UTF-16");
     }
 }

@@ -1,4 +1,5 @@
 package dev.starling.internal.store.lines;
+import dev.starling.internal.core.text.Texts;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,10 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads lines of limited length from a stream in UTF-8, with or without a byte-order mark, or in UTF-16, which
- * PowerShell writes. UTF-16 without a mark is recognized if it starts with two Latin-1 characters.
- */
+/** Reads lines of limited length from a stream in UTF-8, with or without a byte-order mark. */
 public final class LineInput {
     public static final int BYTES_MAX = 1 << 20;
 
@@ -23,7 +21,9 @@ public final class LineInput {
     public enum Problem {
         NONE(""),
         TOO_LONG("a line has more than " + BYTES_MAX + " bytes; split it"),
-        NOT_UTF_8("a line is not text in UTF-8; convert the input to UTF-8");
+        NOT_UTF_8("a line is not text in UTF-8; convert the input to UTF-8"),
+        /** This concerns the whole input, so no line follows. */
+        UTF_16("the input is UTF-16 text; convert it to UTF-8");
 
         /** The human-readable description. */
         public final String text;
@@ -40,11 +40,12 @@ public final class LineInput {
      */
     public record Line(String text, Problem problem) {}
 
-    private InputStream in;
+    private final InputStream in;
     private final byte[] buffer = new byte[64 * 1024];
     private int at;
     private int end;
     private boolean begun;
+    private boolean refused;
 
     private final boolean splitsAtCarriageReturn;
     private boolean afterCarriageReturn;
@@ -70,6 +71,13 @@ public final class LineInput {
         if (!begun) {
             begun = true;
             begin();
+            refused = Texts.isUtf16(buffer, end);
+            if (refused) {
+                return new Line("", Problem.UTF_16);
+            }
+        }
+        if (refused) {
+            return null;
         }
         byte[] line = new byte[512];
         int length = 0;
@@ -115,7 +123,7 @@ public final class LineInput {
     }
 
     /**
-     * Detects the encoding and skips a byte-order mark. Blocks for more input only if the first byte may start a mark.
+     * Reads the first bytes, and skips a byte-order mark. Blocks for more input only if the first byte may start a mark.
      */
     private void begin() throws IOException {
         if (!fill()) {
@@ -132,23 +140,7 @@ public final class LineInput {
         }
         if (length == 3 && (buffer[1] & 0xff) == 0xbb && (buffer[2] & 0xff) == 0xbf) {
             at = 3;
-        } else if (length == 2 && first + (buffer[1] & 0xff) == 0xff + 0xfe && first != (buffer[1] & 0xff)) {
-            recode(first == 0xff ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE, 2);
-        } else if (end >= 4 && isLatinInUtf16(0, 1)) {
-            recode(StandardCharsets.UTF_16LE, 0);
-        } else if (end >= 4 && isLatinInUtf16(1, 0)) {
-            recode(StandardCharsets.UTF_16BE, 0);
         }
-    }
-
-    private boolean isLatinInUtf16(int low, int high) {
-        return buffer[low] != 0 && buffer[high] == 0 && buffer[low + 2] != 0 && buffer[high + 2] == 0;
-    }
-
-    private void recode(Charset charset, int from) {
-        InputStream rest = new SequenceInputStream(new ByteArrayInputStream(Arrays.copyOfRange(buffer, from, end)), in);
-        in = new Utf8InputStream(new InputStreamReader(rest, charset));
-        at = end;
     }
 
     private boolean fill() throws IOException {
