@@ -23,7 +23,9 @@ step storage 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps fau
 step writer 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps switches 'OwnTaskSwitches#*state_folder'
 
 part junit
-tests=(.ci/german evidence/test --isolated --check-tags --tags '(large | system) & !slow')
+step translated 20 300 .ci/german evidence/test --isolated 'TranslatedErrorsTest,ExhaustedDescriptorsTest#*addresses*,ExhaustedDescriptorsTest#*networks*'
+# The tests run commands without the launcher, which sets this variable.
+tests=(.ci/german env LANGUAGE=C evidence/test --isolated --check-tags --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
 step worlds 70 1200 "${tests[@]}" host worlds '!SmallDiskTest'
 step features 70 1200 "${tests[@]}" features testing '!dev.starling.simulation.*'

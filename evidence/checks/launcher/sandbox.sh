@@ -39,7 +39,7 @@ for argument in "$@"; do
       ;;
   esac
 done
-printf 'home=%s\nlocale=%s\n' "${0%/bin/java}" "${LC_ALL:-}"
+printf 'home=%s\nlocale=%s\nlanguages=%s\n' "${0%/bin/java}" "${LC_ALL:-}" "${LANGUAGE:-}"
 for argument in "$@"; do
   if [[ $argument == @*.args ]]; then
     grep -v '^#' "${argument#@}" || exit 1

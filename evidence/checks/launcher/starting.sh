@@ -90,6 +90,8 @@ jvm_options() {
   expect 'STARLING_JAVA_OPTS is split at spaces but not expanded' out_has 'argument=<*>'
   in_box LANG=C "$tree/starling" x
   expect 'without a locale, arguments are UTF-8' out_has 'locale=C.UTF-8'
+  in_box LANGUAGE=de "$tree/starling" x
+  expect 'system errors are not translated' out_has 'languages=C:de'
   # A machine with one locale; glibc falls back to ASCII for all others.
   printf '#!/usr/bin/env bash\n[[ ${LC_ALL:-$LANG} == de_DE.ISO-8859-1 ]] && echo ISO-8859-1 || echo ANSI_X3.4-1968\n' >"$box/bin/locale"
   chmod +x "$box/bin/locale"

@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The system error behind an exception, in any locale. The JDK has exception types for only a few errors. For the others, it discards the
- * number and reports the result of strerror(3), which glibc translates. This class inverts that function with glibc's own catalog, which
- * needs no native access. No other class may examine a system's message.
+ * The system error behind an exception. The JDK has exception types for only a few errors. For the others, it discards the number and
+ * reports the result of strerror(3). No other class may examine a system's message.
+ *
+ * <p>The launcher turns the translation of those texts off. In an application with another language, they yield {@link #OTHER}. That may cost
+ * advice, but the caller's action for {@code OTHER} must be safe for every error.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
 public enum Errno {
@@ -48,13 +50,16 @@ public enum Errno {
     ECONNREFUSED(111, "Connection refused"),
     EHOSTUNREACH(113, "No route to host", "Host is unreachable"),
     EDQUOT(122, "Disk quota exceeded", "Disc quota exceeded", "Quota exceeded"),
-    /** An error of getaddrinfo(3): no name server has responded. */
-    EAI_AGAIN(
+    /** An error of getaddrinfo(3): the name does not exist, or has no address. */
+    EAI_NONAME(
             0,
-            "Temporary failure in name resolution",
-            "Try again",
-            "This is usually a temporary error during hostname resolution and means that the local server did not receive a response"
-                    + " from an authoritative server"),
+            "Name or service not known",
+            "No address associated with hostname",
+            "nodename nor servname provided, or not known",
+            "Name does not resolve",
+            "Name has no usable address",
+            "No such host is known",
+            "The requested name is valid, but no data of the requested type was found"),
     /** Any other error. */
     OTHER(0);
 
@@ -69,9 +74,6 @@ public enum Errno {
         }
     }
 
-    /** Maps each translation to its original. */
-    private static final Map<String, String> ORIGINALS = LibcCatalog.originals(System.getenv(), BY_TEXT.keySet());
-
     private final int linuxNumber;
 
     /** The texts of glibc, and of macOS, musl, Windows and the JDK where they differ. */
@@ -82,7 +84,7 @@ public enum Errno {
         this.texts = List.of(texts);
     }
 
-    /** Reads the catalog now, because that is impossible once the process has run out of file descriptors. */
+    /** Loads this class now, because that can be impossible once the process has run out of file descriptors. */
     public static void load() {
         // The class's initializer does the work.
     }
@@ -121,7 +123,7 @@ public enum Errno {
                 : "";
     }
 
-    /** Returns the reason of an exception, in English like the sentence around it if the error is a known one. */
+    /** Returns the reason of an exception, without a file's name. */
     public static String describe(Throwable failure) {
         String reason = reason(failure);
         return reason.isEmpty()
@@ -131,14 +133,8 @@ public enum Errno {
     }
 
     private static String reason(Throwable failure) {
-        String reason = Objects.requireNonNullElse(
+        return Objects.requireNonNullElse(
                 failure instanceof FileSystemException file ? file.getReason() : failure.getMessage(), "");
-        for (Map.Entry<String, String> translation : ORIGINALS.entrySet()) {
-            if (hasPart(reason, translation.getKey())) {
-                return reason.replace(translation.getKey(), translation.getValue());
-            }
-        }
-        return reason;
     }
 
     private static Errno parse(String reason) {

@@ -26,7 +26,7 @@ class ErrnoTest {
         "Connection refused: no further information, ECONNREFUSED",
         "a.txt (Permission denied), EACCES",
         "Too many open files in system, ENFILE",
-        "site.example: Try again, EAI_AGAIN",
+        "site.example: Name does not resolve, EAI_NONAME",
         "recv(..) failed with error(-104): ?, ECONNRESET",
         "notes on a Broken pipe, OTHER"
     })
@@ -39,14 +39,7 @@ class ErrnoTest {
         assertThat(Errno.of(new NoSuchFileException("Broken pipe"))).isEqualTo(Errno.OTHER);
     }
 
-    @Test
-    void each_variable_of_the_locale_contributes_its_languages() {
-        assertThat(LibcCatalog.languages(
-                        Map.of("LANGUAGE", "fr:pt_BR", "LC_ALL", "C.UTF-8", "LANG", "de_AT.UTF-8@euro")))
-                .containsExactly("fr", "pt_BR", "pt", "de_AT@euro", "de_AT", "de@euro", "de");
-    }
-
-    /** The gate runs the system tests in a German locale. */
+    /** The gate runs the system tests in a German locale, with the variable that the launcher sets. */
     @Test
     @Tag("system")
     @EnabledOnOs(OS.LINUX)

@@ -64,6 +64,8 @@ final class PageAnnouncer {
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         builder.environment().putAll(shell.environment());
+        // The launcher has put C before the user's languages.
+        builder.environment().computeIfPresent("LANGUAGE", (_, languages) -> languages.replaceFirst("^(C:)+", ""));
         Thread.ofVirtual().name("testbed browser").start(() -> {
             try {
                 Process opener = builder.start();

@@ -67,8 +67,8 @@ public final class InterfaceAddresses {
                     NetworkInterface.networkInterfaces().toList();
             listed = current;
             return current.stream();
-        } catch (SocketException e) {
-            return Errno.of(e).isDescriptorShortage() ? listed.stream() : Stream.empty();
+        } catch (SocketException descriptorShortage) {
+            return listed.stream();
         }
     }
 }

@@ -1,4 +1,5 @@
 package dev.starling.internal.http.site;
+import java.net.BindException;
 
 import dev.starling.internal.host.errno.Errno;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.net.ServerSocket;
 /** Binds the listening socket of a web server. */
 public final class ListeningSocket {
     private static final int BACKLOG = 128;
+
+    private static final int PRIVILEGED_PORT_MAX = 1023;
 
     private ListeningSocket() {}
 
@@ -27,10 +30,24 @@ public final class ListeningSocket {
             return socket;
         } catch (IOException failed) {
             socket.close();
-            if (Errno.of(failed) == Errno.EADDRINUSE) {
+            if (isTaken(host, port, failed)) {
                 throw new LocalServer.PortTaken(port, failed);
             }
             throw failed;
+        }
+    }
+
+    /** In another language, the error is known only as a {@link BindException}. Its other causes are a privileged port and a foreign address. */
+    private static boolean isTaken(String host, int port, IOException failure) {
+        Errno errno = Errno.of(failure);
+        if (errno != Errno.OTHER || !(failure instanceof BindException) || port <= PRIVILEGED_PORT_MAX) {
+            return errno == Errno.EADDRINUSE;
+        }
+        try {
+            open(host, 0).close();
+            return true;
+        } catch (IOException foreignAddress) {
+            return false;
         }
     }
 }

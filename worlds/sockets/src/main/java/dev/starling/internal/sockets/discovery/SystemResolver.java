@@ -75,7 +75,8 @@ final class SystemResolver implements AutoCloseable {
                     ? LookupResult.failed(lookup.lookup(), "it has no " + (v4 ? "IPv4" : "IPv6") + " address")
                     : LookupResult.of(new DnsaddrInput.Addresses(lookup.lookup(), found), Duration.ZERO);
         } catch (UnknownHostException e) {
-            boolean silent = lookup.name().equals(e.getMessage()) ? serversSilent : Errno.of(e) == Errno.EAI_AGAIN;
+            // An error that is not recognized leaves open whether the name exists.
+            boolean silent = lookup.name().equals(e.getMessage()) ? serversSilent : Errno.of(e) != Errno.EAI_NONAME;
             serversSilent = silent;
             return silent
                     ? LookupResult.unanswered(lookup.lookup())

@@ -52,8 +52,8 @@ public record LocalNetworks(Filter permitted, boolean ipv4, boolean ipv6, long s
                     add(all, one, subnets, false);
                 }
             }
-        } catch (SocketException e) {
-            return Errno.of(e).isDescriptorShortage() ? previous : List.of();
+        } catch (SocketException descriptorShortage) {
+            return previous;
         }
         return all;
     }
@@ -62,7 +62,7 @@ public record LocalNetworks(Filter permitted, boolean ipv4, boolean ipv6, long s
         try {
             return permitted.permits(one);
         } catch (SocketException e) {
-            if (Errno.of(e).isDescriptorShortage()) {
+            if (NetworkInterface.getByName(one.getName()) != null) {
                 throw e;
             }
             // The interface has gone since it was listed.

@@ -1,4 +1,5 @@
 package dev.starling.internal.store.disk;
+import java.util.Objects;
 
 import dev.starling.internal.host.errno.Errno;
 import java.io.IOException;
@@ -32,10 +33,20 @@ public final class FileTrees {
         try {
             return Optional.of(Files.readAttributes(path, BasicFileAttributes.class, options));
         } catch (FileSystemException e) {
-            if (e instanceof NoSuchFileException || Errno.of(e) == Errno.ENOTDIR) {
+            if (e instanceof NoSuchFileException || isBelowFile(path)) {
                 return Optional.empty();
             }
             throw e;
+        }
+    }
+
+    /** Returns whether a part of the path is certainly not a folder. The JDK reports that only as a text in the user's language. */
+    public static boolean isBelowFile(Path path) {
+        Path parent = path.toAbsolutePath().getParent();
+        try {
+            return parent != null && !Files.readAttributes(parent, BasicFileAttributes.class).isDirectory();
+        } catch (IOException unknown) {
+            return isBelowFile(Objects.requireNonNull(parent));
         }
     }
 

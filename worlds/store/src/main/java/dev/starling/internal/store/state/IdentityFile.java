@@ -64,7 +64,7 @@ public final class IdentityFile {
             return Optional.empty();
         } catch (FileSystemException e) {
             // A file is in the place of the folder, so there is no key.
-            if (Errno.of(e) == Errno.ENOTDIR) {
+            if (FileTrees.isBelowFile(file)) {
                 return Optional.empty();
             }
             throw e;
