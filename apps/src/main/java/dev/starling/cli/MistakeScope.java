@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Decides which mistakes in the configuration file concern one command. A mistyped name counts as the name that it resembles. */
+/** Decides which mistakes in the configuration file concern one command. A resemblance to a known name can stop a command, but never lets one run open. */
 final class MistakeScope {
     private final List<String> command;
     private final Predicate<String> overridden;
@@ -57,7 +57,7 @@ final class MistakeScope {
     /** A restriction is lost if its header is damaged, or if it is appended below another table. */
     private boolean mayLeaveOpen(Mistake mistake) {
         return !unsetRestrictions.isEmpty()
-                && (isUnplaced(mistake)
+                && (isUnknown(mistake)
                         || mistake.key().equals(command.getFirst())
                         || !Suggestions.near(mistake.key(), unsetRestrictions).isEmpty());
     }
@@ -67,6 +67,12 @@ final class MistakeScope {
         return mistake.kind() != Mistake.Kind.REDUNDANT
                 && (isUnplaced(mistake)
                         || SharedKey.named(mistake.key()).filter(this::uses).isPresent());
+    }
+
+    private static boolean isUnknown(Mistake mistake) {
+        return mistake.table().isEmpty()
+                ? SharedKey.named(mistake.key()).isEmpty()
+                : CommandTable.COMMANDS.find(mistake.table().getFirst()) == null;
     }
 
     private static boolean isUnplaced(Mistake mistake) {

@@ -60,6 +60,7 @@ class MistakeScopeTest {
             [expose.a];target = 1;public = true;alow = 1| expose
             [sede];relay-allow = ["127.0.0.1"]          | seed --listen 127.0.0.1:0 --relay
             [seed;relay-allow = ["127.0.0.1"]           | seed --listen 127.0.0.1:0 --relay
+            [snd];allow = ["127.0.0.1"]                 | seed --listen 127.0.0.1:0 --relay
             [server];allow = ["127.0.0.1"]              | seed --listen 127.0.0.1:0 --relay
             [expose.a];relay-allow = ["127.0.0.1"]      | seed --listen 127.0.0.1:0 --relay
             [seed];[seed];relay-allow = ["127.0.0.1"]   | seed --listen 127.0.0.1:0 --relay

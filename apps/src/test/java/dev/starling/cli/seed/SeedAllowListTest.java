@@ -176,7 +176,7 @@ class SeedAllowListTest {
                 "relay-allow = [] | false",
                 "relay-allow = ['192.0.2.7', '198.51.100.1', '!'] | true",
                 "relay-allow = ['192.0.2.0/29' | true",
-                "relay-alow = ['192.0.2.7'] | true",
+                "relay-alow = ['192.0.2.7'] | false",
                 "//relay-allow = ['192.0.2.7'] | false"
             })
     void an_invalid_table_keeps_only_the_clients_that_it_still_names(String line, boolean kept) throws IOException {

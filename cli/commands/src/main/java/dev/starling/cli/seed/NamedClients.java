@@ -23,7 +23,7 @@ final class NamedClients {
     private NamedClients() {}
 
     /**
-     * Returns the lists by their keys. A list counts even if its key or its table is mistyped. One that the file cannot decide is open,
+     * Returns the lists by their keys. A list counts only under its exact key and table. One that the file cannot decide is open,
      * because a flag or a variable overrides it, or the file is unreadable or blank.
      */
     static Map<String, AllowList> read(CliCommand seed, Path file) {
@@ -31,12 +31,8 @@ final class NamedClients {
         Optional<TomlContent> content = contentOf(file);
         Map<String, AllowList> lists = new HashMap<>();
         for (Setting setting : content.map(TomlContent::settings).orElse(List.of())) {
-            for (String key :
-                    KEYS.contains(setting.key()) ? List.of(setting.key()) : Suggestions.near(setting.key(), KEYS)) {
-                // "relay" resembles a key too, because it is a prefix.
-                if (setting.key().length() > key.indexOf('-') + 1) {
-                    lists.merge(key, listOf(setting, contacts), AllowList::intersect);
-                }
+            if (setting.table().equals(List.of("seed")) && KEYS.contains(setting.key())) {
+                lists.merge(setting.key(), listOf(setting, contacts), AllowList::intersect);
             }
         }
         KEYS.stream()

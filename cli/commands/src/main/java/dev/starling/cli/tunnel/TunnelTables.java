@@ -42,7 +42,7 @@ public record TunnelTables(
                     .flatMap(one -> parse(() -> DeclaredTunnels.expose(one), mistakes::add))
                     .ifPresent(exposes::add);
         }
-        List<InvalidExposure> invalidExposes = DeclaredTunnels.of(withIntendedNames(configuration), "expose").stream()
+        List<InvalidExposure> invalidExposes = DeclaredTunnels.of(configuration, "expose").stream()
                 .filter(table ->
                         exposes.stream().noneMatch(valid -> valid.name().equals(table.name())))
                 .flatMap(table -> remainsOf(table).stream())
@@ -57,27 +57,6 @@ public record TunnelTables(
             }
         }
         return new TunnelTables(exposes, invalidExposes, forwards, invalidForwards, List.copyOf(mistakes));
-    }
-
-    /** Corrects typos in {@code expose} and {@code allow}. The result only tells which peers an invalid table still names. */
-    private static Configuration withIntendedNames(Configuration configuration) {
-        List<Setting> settings = configuration.content().settings().stream()
-                .filter(one -> one.table().size() == 2
-                        && resembles("expose", one.table().getFirst()))
-                .map(one -> new Setting(
-                        List.of("expose", one.table().getLast(), resembles("allow", one.key()) ? "allow" : one.key()),
-                        one.values(),
-                        one.source(),
-                        one.origin(),
-                        one.folder()))
-                .toList();
-        return new Configuration(configuration.file(), settings, Map.of());
-    }
-
-    /** A longer prefix, as in {@code noallow}, is deliberate. */
-    private static boolean resembles(String name, String typed) {
-        return typed.length() <= name.length() + 1
-                && !Suggestions.near(typed, List.of(name)).isEmpty();
     }
 
     private static List<InvalidExposure> remainsOf(DeclaredTunnels.Table table) {
@@ -100,7 +79,8 @@ public record TunnelTables(
         Optional<List<String>> named = lists.stream()
                 .reduce((one, other) -> one.stream().filter(other::contains).toList());
         List<DeclaredTunnels.Table> flags = table.occurrences("public");
-        boolean everyone = named.isEmpty()
+        // Any other key may have been meant as a restriction.
+        boolean everyone = Set.of("target", "public").containsAll(table.settings().keySet())
                 && !flags.isEmpty()
                 && flags.stream().allMatch(one -> one.list("public").equals(List.of("true")));
         return List.of(new InvalidExposure(table.name(), targets, named.orElse(List.of()), everyone));

@@ -79,7 +79,7 @@ class InvalidTablesTest {
             allow = ['a' /* 'b' */]                       | a
             allow = ['a'];#[web];target = 8;allow = ['b'] | a
             allow = ['a'][web];target = 8;allow = ['b']   | a
-            alow = ['a', 'c'];x =                         | a
+            alow = ['a', 'c'];x =                         | ``
             noallow = ['a'];x =                           | ``
             allow = [];alow = ['a'];x =                   | ``
             """)
@@ -198,10 +198,17 @@ class InvalidTablesTest {
     }
 
     @Test
-    void a_mistyped_header_keeps_earlier_access_and_grants_none() throws IOException {
+    void a_mistyped_header_admits_no_peer() throws IOException {
         String mistyped = BOTH.replace("expose", "expsoe");
         assertThat(admitted(mistyped)).isEmpty();
         admitted(SSH + "allow = ['a']");
-        assertThat(admitted(mistyped)).isEqualTo("a");
+        assertThat(admitted(mistyped)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alow", "only"})
+    void a_public_table_with_an_unknown_key_admits_no_peer(String key) throws IOException {
+        assertThat(admitted(SSH + "public = true")).isEqualTo("abc");
+        assertThat(admitted(SSH + "public = true;" + key + " = ['a']")).isEmpty();
     }
 }
