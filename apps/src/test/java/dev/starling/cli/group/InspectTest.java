@@ -53,7 +53,11 @@ class InspectTest {
             assertThat(Cli.run("inspect", "--srp", form).out()).as(form).isEqualTo(decoded);
         }
         byte[] notepad = ('\ufeff' + PUBLISH + "\r\n" + PUBLISH).getBytes(StandardCharsets.UTF_8);
-        assertThat(new Cli().reads(new ByteArrayInputStream(notepad)).call("inspect", "--srp", "-").out()).isEqualTo(decoded + decoded);
+        assertThat(new Cli()
+                        .reads(new ByteArrayInputStream(notepad))
+                        .call("inspect", "--srp", "-")
+                        .out())
+                .isEqualTo(decoded + decoded);
         byte[] powerShell = ('\ufeff' + PUBLISH + "\r\n" + PUBLISH).getBytes(StandardCharsets.UTF_16LE);
         assertThat(new Cli()
                         .reads(new ByteArrayInputStream(powerShell))

@@ -149,12 +149,12 @@ final class DocumentStore {
             }
             // Only the transaction takes the document's lock, so a slow disk blocks no edit.
             journal.retryRead((updates, merged) -> document.transact(this, () -> {
-                        if (!closed) {
-                            withoutMemoryLimit(() -> updates.forEach(new Loader()::onEntry));
-                            merged.run();
-                            problems.reportLoaded();
-                        }
-                    }));
+                if (!closed) {
+                    withoutMemoryLimit(() -> updates.forEach(new Loader()::onEntry));
+                    merged.run();
+                    problems.reportLoaded();
+                }
+            }));
         }
     }
 

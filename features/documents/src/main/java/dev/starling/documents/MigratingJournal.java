@@ -1,12 +1,11 @@
 package dev.starling.documents;
-import dev.starling.internal.host.store.LateLoad;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.host.store.Journal;
+import dev.starling.internal.host.store.LateLoad;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The journal of a document. Format 1 stored a snapshot as the protocol store's blob, and later updates as its records. They are read

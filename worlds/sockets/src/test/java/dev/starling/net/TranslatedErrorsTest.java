@@ -26,7 +26,8 @@ class TranslatedErrorsTest {
     @Test
     void a_port_that_is_in_use_is_recognized() throws IOException {
         try (ServerSocket taken = ListeningSocket.open("127.0.0.1", 0)) {
-            assertThatThrownBy(() -> ListeningSocket.open("127.0.0.1", taken.getLocalPort()).close())
+            assertThatThrownBy(() -> ListeningSocket.open("127.0.0.1", taken.getLocalPort())
+                            .close())
                     .isInstanceOf(LocalServer.PortTaken.class);
         }
     }

@@ -1,10 +1,10 @@
 package dev.starling.cli.host;
-import java.util.Locale;
 
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import java.time.Duration;
+import java.util.Locale;
 
 /** A connection of the command's own host. */
 record OwnPingPath(HostSession session, PathWatch paths, HostSession.TimedConnection first, Duration timeout)

@@ -1,5 +1,4 @@
 package dev.starling.cli.host;
-import java.util.Locale;
 
 import static dev.starling.internal.core.util.Nanos.MS;
 
@@ -25,6 +24,7 @@ import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.Suggestions;
 import dev.starling.config.AllowList;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Setting;

@@ -1,18 +1,15 @@
 package dev.starling.cli.tunnel;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.host.ForwardDeclaration;
 import dev.starling.node.host.InvalidExposure;
-import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -80,9 +77,10 @@ public record TunnelTables(
                 .reduce((one, other) -> one.stream().filter(other::contains).toList());
         List<DeclaredTunnels.Table> flags = table.occurrences("public");
         // Any other key may have been meant as a restriction.
-        boolean everyone = Set.of("target", "public").containsAll(table.settings().keySet())
-                && !flags.isEmpty()
-                && flags.stream().allMatch(one -> one.list("public").equals(List.of("true")));
+        boolean everyone =
+                Set.of("target", "public").containsAll(table.settings().keySet())
+                        && !flags.isEmpty()
+                        && flags.stream().allMatch(one -> one.list("public").equals(List.of("true")));
         return List.of(new InvalidExposure(table.name(), targets, named.orElse(List.of()), everyone));
     }
 

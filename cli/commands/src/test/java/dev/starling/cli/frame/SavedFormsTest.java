@@ -31,7 +31,10 @@ class SavedFormsTest {
                     }
                     assertThat(read)
                             .as("%s in %s", TerminalText.inline(text), charset)
-                            .isEqualTo(charset.equals(StandardCharsets.UTF_8) ? List.of("10", "", "grün") : List.of(LineInput.Problem.UTF_16.text));
+                            .isEqualTo(
+                                    charset.equals(StandardCharsets.UTF_8)
+                                            ? List.of("10", "", "grün")
+                                            : List.of(LineInput.Problem.UTF_16.text));
                 }
             }
         }

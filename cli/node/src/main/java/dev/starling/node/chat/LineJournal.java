@@ -1,21 +1,18 @@
 package dev.starling.node.chat;
-import java.util.Optional;
-import dev.starling.internal.store.state.DiskFolder;
-import dev.starling.internal.host.store.AppendOnlyFile;
-import dev.starling.internal.store.disk.LockedFile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.starling.internal.host.store.AppendOnlyFile;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
-import dev.starling.internal.store.disk.StagedFile;
+import dev.starling.internal.store.disk.LockedFile;
+import dev.starling.internal.store.state.DiskFolder;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.peer.World;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,6 +23,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;

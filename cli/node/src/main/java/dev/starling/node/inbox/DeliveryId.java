@@ -1,21 +1,19 @@
 package dev.starling.node.inbox;
-import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.StreamTransfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +53,10 @@ final class DeliveryId implements AutoCloseable {
         if (!Files.exists(file)) {
             RecordFolder.prepare(folder);
         }
-        lock = LockedFile.tryLock(file).orElseThrow(() -> new PeerException(
-                PeerException.Code.BUSY,
-                "another command is already sending the same files to this contact; wait for it, or stop it"));
+        lock = LockedFile.tryLock(file)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.BUSY,
+                        "another command is already sending the same files to this contact; wait for it, or stop it"));
         FileChannel opened = lock.channel();
         ByteBuffer stored = ByteBuffer.allocate(id.length);
         // A power cut can leave zeros, or a shorter file. Such an id was never sent.

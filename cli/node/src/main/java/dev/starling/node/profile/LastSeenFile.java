@@ -1,13 +1,12 @@
 package dev.starling.node.profile;
-import java.nio.charset.StandardCharsets;
-import dev.starling.internal.store.disk.StagedFile;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.platform.Renames;
 import dev.starling.internal.store.disk.FileProblems;
+import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

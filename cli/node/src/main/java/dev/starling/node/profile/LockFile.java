@@ -1,22 +1,17 @@
 package dev.starling.node.profile;
-import java.nio.channels.OverlappingFileLockException;
-import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.store.disk.FileProblems;
-import dev.starling.internal.store.disk.FileTrees;
-import dev.starling.internal.store.disk.OwnerOnly;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link LockedFile} of the profile, whose failures are a {@link PeerException} with advice. */
@@ -51,8 +46,8 @@ final class LockFile implements AutoCloseable {
         try {
             return ProfileFiles.tryLock(file).map(lock -> new LockFile(file, lock));
         } catch (IOException e) {
-            throw problem("cannot lock " + file + ": "
-                    + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
+            throw problem(
+                    "cannot lock " + file + ": " + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
         }
     }
 

@@ -1,12 +1,10 @@
 package dev.starling.node.profile;
-import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -72,7 +70,8 @@ public final class ProfileFiles {
             return LockedFile.tryLock(file, LockedFile.Option.OWNER_ONLY);
         } catch (LockedFile.NoLocksException e) {
             throw new IOException(
-                    e.getMessage() + "; move the profile to a folder on a local disk, and set " + UserFolders.HOME_VARIABLE + " to it",
+                    e.getMessage() + "; move the profile to a folder on a local disk, and set "
+                            + UserFolders.HOME_VARIABLE + " to it",
                     e);
         }
     }

@@ -1,8 +1,7 @@
 package dev.starling.node.profile;
-import dev.starling.internal.core.text.Texts;
 
+import dev.starling.internal.core.text.Texts;
 import dev.starling.peer.PeerException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,5 @@
 package dev.starling.internal.core.text;
+
 import java.util.Locale;
 
 /** Formats byte counts for users. */

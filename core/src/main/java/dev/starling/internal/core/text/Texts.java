@@ -1,10 +1,7 @@
 package dev.starling.internal.core.text;
-import java.nio.charset.CharacterCodingException;
 
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CoderResult;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -30,11 +27,16 @@ public final class Texts {
             StandardCharsets.UTF_8.newDecoder().decode(in);
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(
-                    String.format(Locale.ROOT, "byte %d (0x%02x) is not UTF-8; save it as UTF-8", in.position() + 1, bytes[in.position()]),
+                    String.format(
+                            Locale.ROOT,
+                            "byte %d (0x%02x) is not UTF-8; save it as UTF-8",
+                            in.position() + 1,
+                            bytes[in.position()]),
                     e);
         }
         if (text.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("it has zero bytes, as UTF-16 and binary files do; save it as text in UTF-8");
+            throw new IllegalArgumentException(
+                    "it has zero bytes, as UTF-16 and binary files do; save it as text in UTF-8");
         }
         return text;
     }
@@ -54,9 +56,15 @@ public final class Texts {
 
     /** Returns whether a text begins with a byte-order mark or two Latin characters of UTF-16, so that its refusal can name the cause. */
     public static boolean isUtf16(byte[] start, int length) {
-        boolean marked = length >= 2 && ((start[0] == (byte) 0xff && start[1] == (byte) 0xfe) || (start[0] == (byte) 0xfe && start[1] == (byte) 0xff));
+        boolean marked = length >= 2
+                && ((start[0] == (byte) 0xff && start[1] == (byte) 0xfe)
+                        || (start[0] == (byte) 0xfe && start[1] == (byte) 0xff));
         boolean firstIsZero = length > 0 && start[0] == 0;
-        return marked || (length >= 4 && (start[1] == 0) != firstIsZero && (start[2] == 0) == firstIsZero && (start[3] == 0) != firstIsZero);
+        return marked
+                || (length >= 4
+                        && (start[1] == 0) != firstIsZero
+                        && (start[2] == 0) == firstIsZero
+                        && (start[3] == 0) != firstIsZero);
     }
 
     /** Removes leading and trailing spaces, line breaks and byte-order marks, which copied text often has. */

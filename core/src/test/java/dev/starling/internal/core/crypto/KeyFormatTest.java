@@ -1,5 +1,4 @@
 package dev.starling.internal.core.crypto;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -8,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
@@ -93,8 +93,10 @@ final class KeyFormatTest {
         assertThat(KeyFormat.decode(text.getBytes(UTF_8))).isEqualTo(IDENTITY);
         assertThatThrownBy(() -> KeyFormat.decode(text.getBytes(UTF_16LE))).hasMessageContaining("it is UTF-16");
         assertThatThrownBy(() -> KeyFormat.decode(text.getBytes(UTF_16BE))).hasMessageContaining("it is UTF-16");
-        assertThatThrownBy(() -> KeyFormat.decode(text.substring(1).getBytes(UTF_16LE))).hasMessageContaining("it is UTF-16");
-        assertThatThrownBy(() -> KeyFormat.decode(text.substring(1).getBytes(UTF_16BE))).hasMessageContaining("it is UTF-16");
+        assertThatThrownBy(() -> KeyFormat.decode(text.substring(1).getBytes(UTF_16LE)))
+                .hasMessageContaining("it is UTF-16");
+        assertThatThrownBy(() -> KeyFormat.decode(text.substring(1).getBytes(UTF_16BE)))
+                .hasMessageContaining("it is UTF-16");
         assertThat(KeyFormat.decode(("Schlüssel:\n" + RFC_8410).getBytes(ISO_8859_1)))
                 .isEqualTo(decode(RFC_8410));
     }

@@ -3,7 +3,6 @@ package dev.starling.internal.core.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +13,8 @@ class TextsTest {
     @Test
     void a_byte_order_mark_is_not_a_part_of_the_text() {
         assertThat(Texts.decode(TEXT.getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
-        assertThat(Texts.decode(('\ufeff' + TEXT).getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
+        assertThat(Texts.decode(('\ufeff' + TEXT).getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(TEXT);
         assertThat(Texts.decode(new byte[0])).isEmpty();
     }
 

@@ -109,7 +109,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.OWN_RANDOMNESS,
                     "passes its caller's seed to the JDK in the form of a SecureRandom"),
             new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
-            new Exemption("internal.host.store", Forbidden.FILES, "only throws and catches NoSuchFileException of a LogFolder"),
+            new Exemption(
+                    "internal.host.store",
+                    Forbidden.FILES,
+                    "only throws and catches NoSuchFileException of a LogFolder"),
             new Exemption("internal.simulator.disk", Forbidden.FILES, "implements a file system in memory"),
             new Exemption(
                     "node.service.JavaCommand", Forbidden.SOCKETS, "only turns the URL of its own jar into a path"),

@@ -1,10 +1,9 @@
 package dev.starling.internal.host.store;
-import java.io.UncheckedIOException;
-import java.io.IOException;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.spi.InternalProtocolStore;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

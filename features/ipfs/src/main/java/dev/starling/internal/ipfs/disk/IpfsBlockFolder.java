@@ -1,5 +1,4 @@
 package dev.starling.internal.ipfs.disk;
-import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
@@ -8,16 +7,15 @@ import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.encoding.ProtoReader;
 import dev.starling.internal.core.encoding.ProtoWriter;
 import dev.starling.internal.host.platform.Renames;
-import dev.starling.internal.host.spi.VirtualDisk;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.ipfs.BlockStorage;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -34,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +62,10 @@ public final class IpfsBlockFolder implements BlockStorage {
             FileSync.createFolders(given.resolve("blocks"));
             FileSync.createFolders(given.resolve("pins"));
             Path folder = given.toRealPath();
-            return new IpfsBlockFolder(folder, LockedFile.tryLock(folder.resolve("lock")).orElseThrow(() -> new IOException("another peer has it open")));
+            return new IpfsBlockFolder(
+                    folder,
+                    LockedFile.tryLock(folder.resolve("lock"))
+                            .orElseThrow(() -> new IOException("another peer has it open")));
         } catch (IOException e) {
             throw failure(given, e);
         }
@@ -258,8 +258,6 @@ public final class IpfsBlockFolder implements BlockStorage {
 
     @Override
     public void close() {
-        if (lock.isOpen()) {
-            lock.close();
-        }
+        lock.close();
     }
 }

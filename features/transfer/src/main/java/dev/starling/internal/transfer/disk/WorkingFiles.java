@@ -1,5 +1,4 @@
 package dev.starling.internal.transfer.disk;
-import dev.starling.internal.store.disk.LockedFile;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -8,6 +7,7 @@ import dev.starling.internal.host.platform.Renames;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import java.io.Closeable;
@@ -15,12 +15,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
@@ -67,9 +64,12 @@ public final class WorkingFiles implements Closeable {
             throw foreign(record);
         }
         // Two downloads into the same files would undo each other's work.
-        lock = LockedFile.tryLock(record, LockedFile.Option.BEST_EFFORT, NOFOLLOW_LINKS).orElseThrow(() -> new PeerException(
-                PeerException.Code.STORAGE,
-                part(target) + " is being written by another program; wait for it to finish, or save somewhere else"));
+        lock = LockedFile.tryLock(record, LockedFile.Option.BEST_EFFORT, NOFOLLOW_LINKS)
+                .orElseThrow(
+                        () -> new PeerException(
+                                PeerException.Code.STORAGE,
+                                part(target)
+                                        + " is being written by another program; wait for it to finish, or save somewhere else"));
         channel = lock.channel();
         try {
             resumed = resume(listing, pieceBytes);

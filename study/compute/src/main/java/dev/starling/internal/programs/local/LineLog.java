@@ -1,11 +1,8 @@
 package dev.starling.internal.programs.local;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
+
+import dev.starling.internal.host.store.AppendOnlyFile;
 import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.internal.store.state.DiskFolder;
-import dev.starling.internal.host.store.AppendOnlyFile;
-
-import dev.starling.internal.store.disk.FileSync;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 
 /** A log of plain text lines. A partial last line, left by a power failure or a full disk, does not count. This class is thread-safe. */
 public final class LineLog {
@@ -27,7 +26,9 @@ public final class LineLog {
 
     public LineLog(Path file) {
         this.file = file;
-        log = new AppendOnlyFile(DiskFolder.shared(Objects.requireNonNull(file.toAbsolutePath().getParent())), String.valueOf(file.getFileName()));
+        log = new AppendOnlyFile(
+                DiskFolder.shared(Objects.requireNonNull(file.toAbsolutePath().getParent())),
+                String.valueOf(file.getFileName()));
     }
 
     /** Returns true also after a disk error, which the following access then reports. */

@@ -1,18 +1,15 @@
 package dev.starling.internal.programs.local;
-import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,9 +44,10 @@ public final class ResultFolder implements AutoCloseable {
                                 + name + "): name another folder with --out");
             }
         }
-        LockedFile lock = LockedFile.tryLock(file, LockedFile.Option.BEST_EFFORT).orElseThrow(() -> new PeerException(
-                PeerException.Code.STORAGE,
-                "another run writes to " + folder + ": wait for it, or name another folder with --out"));
+        LockedFile lock = LockedFile.tryLock(file, LockedFile.Option.BEST_EFFORT)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.STORAGE,
+                        "another run writes to " + folder + ": wait for it, or name another folder with --out"));
         FileChannel record = lock.channel();
         try {
             ByteBuffer before = ByteBuffer.allocate(RECORD_MAX);

@@ -1,8 +1,8 @@
 package dev.starling.internal.http.site;
-import java.net.BindException;
 
 import dev.starling.internal.host.errno.Errno;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -2,7 +2,6 @@ package dev.starling.internal.sockets.udp;
 
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
-import dev.starling.internal.host.errno.Errno;
 import dev.starling.peer.protocol.DatagramDriver.Watch;
 import dev.starling.peer.protocol.LocalNetwork;
 import java.net.NetworkInterface;
@@ -46,11 +45,7 @@ public record LocalNetworks(Filter permitted, boolean ipv4, boolean ipv6, long s
         List<LocalNetwork> all = new ArrayList<>();
         try {
             for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {
-                if (isPermitted(one)) {
-                    List<Subnet> subnets = subnets(one);
-                    add(all, one, subnets, true);
-                    add(all, one, subnets, false);
-                }
+                all.addAll(networksOf(one, previous));
             }
         } catch (SocketException descriptorShortage) {
             return previous;
@@ -58,15 +53,20 @@ public record LocalNetworks(Filter permitted, boolean ipv4, boolean ipv6, long s
         return all;
     }
 
-    private boolean isPermitted(NetworkInterface one) throws SocketException {
+    private List<LocalNetwork> networksOf(NetworkInterface one, List<LocalNetwork> previous) {
+        List<LocalNetwork> networks = new ArrayList<>();
         try {
-            return permitted.permits(one);
-        } catch (SocketException e) {
-            if (NetworkInterface.getByName(one.getName()) != null) {
-                throw e;
+            if (permitted.permits(one)) {
+                List<Subnet> subnets = subnets(one);
+                add(networks, one, subnets, true);
+                add(networks, one, subnets, false);
             }
-            // The interface has gone since it was listed.
-            return false;
+            return networks;
+        } catch (SocketException descriptorShortageOrGone) {
+            // The next poll does not list an interface that has gone.
+            return previous.stream()
+                    .filter(network -> network.name().equals(one.getName()))
+                    .toList();
         }
     }
 

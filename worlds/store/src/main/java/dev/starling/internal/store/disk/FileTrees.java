@@ -1,7 +1,5 @@
 package dev.starling.internal.store.disk;
-import java.util.Objects;
 
-import dev.starling.internal.host.errno.Errno;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -11,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -44,7 +43,8 @@ public final class FileTrees {
     public static boolean isBelowFile(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         try {
-            return parent != null && !Files.readAttributes(parent, BasicFileAttributes.class).isDirectory();
+            return parent != null
+                    && !Files.readAttributes(parent, BasicFileAttributes.class).isDirectory();
         } catch (IOException unknown) {
             return isBelowFile(Objects.requireNonNull(parent));
         }

@@ -9,6 +9,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.nio.file.attribute.FileAttribute;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +87,8 @@ public final class LockedFile implements Closeable {
     }
 
     private boolean reserve() {
-        return isSimulated(file) || equals(HELD.merge(realPath, this, (other, own) -> other.isReleased() ? own : other));
+        return isSimulated(file)
+                || equals(HELD.merge(realPath, this, (other, own) -> other.isReleased() ? own : other));
     }
 
     /** An interrupt closes the channel, and so releases the lock, without a call of {@link #close}. */

@@ -4,8 +4,6 @@ import dev.starling.internal.host.spi.VirtualDisk;
 import dev.starling.peer.World;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,9 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +60,11 @@ public final class TemporaryPath implements Closeable {
                 ? UUID.randomUUID().getLeastSignificantBits()
                 : simulation.random().nextLong();
         Path file = folder.resolve(PREFIX + HexFormat.of().toHexDigits(id) + LOCK);
-        LockedFile lock = LockedFile.tryLock(file, StandardOpenOption.CREATE_NEW, LockedFile.Option.OWNER_ONLY, LockedFile.Option.BEST_EFFORT)
+        LockedFile lock = LockedFile.tryLock(
+                        file,
+                        StandardOpenOption.CREATE_NEW,
+                        LockedFile.Option.OWNER_ONLY,
+                        LockedFile.Option.BEST_EFFORT)
                 .orElse(null);
         if (lock != null && Files.notExists(file)) {
             lock.close();
@@ -89,7 +89,8 @@ public final class TemporaryPath implements Closeable {
     private void removeIfAbandoned(Path other) {
         try {
             if (hasSameOwner(other)) {
-                try (LockedFile free = LockedFile.tryLock(other, LinkOption.NOFOLLOW_LINKS).orElse(null)) {
+                try (LockedFile free =
+                        LockedFile.tryLock(other, LinkOption.NOFOLLOW_LINKS).orElse(null)) {
                     if (free != null) {
                         delete(other);
                     }

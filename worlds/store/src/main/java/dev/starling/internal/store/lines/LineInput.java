@@ -1,14 +1,10 @@
 package dev.starling.internal.store.lines;
-import dev.starling.internal.core.text.Texts;
 
-import java.io.ByteArrayInputStream;
+import dev.starling.internal.core.text.Texts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

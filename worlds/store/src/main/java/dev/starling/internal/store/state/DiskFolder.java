@@ -1,12 +1,11 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.store.disk.FileErrors;
-import java.nio.file.attribute.FileAttribute;
-import dev.starling.internal.host.store.LogFile;
-import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.host.platform.Renames;
 import dev.starling.internal.host.spi.VirtualDisk;
+import dev.starling.internal.host.store.LogFile;
+import dev.starling.internal.host.store.LogFolder;
+import dev.starling.internal.store.disk.FileErrors;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.OwnerOnly;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SortedSet;
@@ -202,7 +202,8 @@ public final class DiskFolder implements LogFolder {
 
     private LogFile open(String name, Set<StandardOpenOption> options) throws IOException {
         Path file = root.resolve(name);
-        FileChannel channel = FileChannel.open(file, options, ownerOnly ? OwnerOnly.file(root) : new FileAttribute<?>[0]);
+        FileChannel channel =
+                FileChannel.open(file, options, ownerOnly ? OwnerOnly.file(root) : new FileAttribute<?>[0]);
         watch.add(file);
         return new DiskFile(channel);
     }

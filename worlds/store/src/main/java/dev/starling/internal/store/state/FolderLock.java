@@ -1,25 +1,16 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.store.disk.LockedFile;
 
 import dev.starling.internal.host.spi.VirtualDisk;
-import dev.starling.internal.store.disk.FileTrees;
-import dev.starling.internal.store.disk.OwnerOnly;
+import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents two processes from using one state folder. It is an OS file lock, which is released when the process ends,

@@ -1,13 +1,13 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
-import dev.starling.internal.host.store.AtomicFile;
-import dev.starling.internal.host.store.FileJournal;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.spi.InternalProtocolStore;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.FileJournal;
 import dev.starling.internal.host.store.Journal;
 import dev.starling.internal.host.store.LateLoad;
+import dev.starling.internal.host.store.LogFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;

@@ -1,11 +1,11 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.internal.host.store.LateLoad;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
 import java.util.ArrayList;

@@ -1,9 +1,8 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.AtomicFile;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.KeyFormat;
-import dev.starling.internal.host.errno.Errno;
+import dev.starling.internal.host.store.AtomicFile;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.internal.store.disk.StagedFile;

@@ -1,7 +1,7 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpPacket;
 import java.io.IOException;

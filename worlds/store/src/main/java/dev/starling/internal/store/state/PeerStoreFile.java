@@ -1,8 +1,8 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
-import dev.starling.internal.host.store.AtomicFile;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.LogFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;

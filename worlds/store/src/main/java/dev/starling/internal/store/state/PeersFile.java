@@ -1,9 +1,9 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
-import dev.starling.internal.host.store.AtomicFile;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.AtomicFile;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.retry.Backoff;
+import dev.starling.internal.host.store.AtomicFile;
 import dev.starling.internal.host.store.LateLoad;
 import java.io.IOException;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.AppendOnlyFile;
-import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.host.store.AppendOnlyFile;
+import dev.starling.internal.host.store.LogFolder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

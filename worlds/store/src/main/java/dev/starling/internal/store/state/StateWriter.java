@@ -1,8 +1,8 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;

@@ -34,7 +34,8 @@ class LockedFileTest {
 
     @Test
     @Tag("system")
-    void a_refused_attempt_in_the_same_process_does_not_release_the_lock(@TempDir Path folder) throws IOException, InterruptedException {
+    void a_refused_attempt_in_the_same_process_does_not_release_the_lock(@TempDir Path folder)
+            throws IOException, InterruptedException {
         Path file = folder.resolve("lock");
         try (LockedFile lock = LockedFile.tryLock(file).orElseThrow()) {
             assertThat(LockedFile.tryLock(folder.resolve(".").resolve("lock"))).isEmpty();
@@ -45,7 +46,8 @@ class LockedFileTest {
     }
 
     @Test
-    void a_lock_whose_channel_is_closed_can_be_taken_again_and_its_close_leaves_the_new_one(@TempDir Path folder) throws IOException {
+    void a_lock_whose_channel_is_closed_can_be_taken_again_and_its_close_leaves_the_new_one(@TempDir Path folder)
+            throws IOException {
         Path file = folder.resolve("lock");
         LockedFile first = LockedFile.tryLock(file).orElseThrow();
         first.channel().close();

@@ -1,7 +1,7 @@
 package dev.starling.internal.store.state;
+
 import dev.starling.internal.host.store.LogFile;
 import dev.starling.internal.host.store.LogFolder;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,10 +1,10 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.FileJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.store.FileJournal;
 import dev.starling.internal.host.store.Journal;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFile;
-import dev.starling.internal.host.store.LogFolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.host.store.LogFile;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
 import dev.starling.peer.ProtocolStore;

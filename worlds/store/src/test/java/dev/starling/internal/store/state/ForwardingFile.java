@@ -1,6 +1,6 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFile;
 
+import dev.starling.internal.host.store.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

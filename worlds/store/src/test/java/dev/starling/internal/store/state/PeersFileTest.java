@@ -1,11 +1,11 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.AtomicFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.host.store.AtomicFile;
 import dev.starling.internal.srp.SrpState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LateLoad;
-import dev.starling.internal.host.store.AtomicFile;
-import dev.starling.internal.host.store.FileJournal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.FileJournal;
+import dev.starling.internal.host.store.LateLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

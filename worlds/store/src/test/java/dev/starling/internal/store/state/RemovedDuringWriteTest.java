@@ -1,8 +1,8 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.store.LogFolder;
 import java.lang.reflect.Proxy;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.internal.host.store.LogFolder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

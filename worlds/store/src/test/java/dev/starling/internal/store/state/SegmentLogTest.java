@@ -1,5 +1,4 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.host.store.LogFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

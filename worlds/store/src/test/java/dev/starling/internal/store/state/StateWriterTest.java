@@ -1,5 +1,4 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.internal.host.platform.Platform;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
 import dev.starling.testing.Tier;

@@ -1,6 +1,4 @@
 package dev.starling.internal.store.state;
-import dev.starling.internal.host.store.LogFolder;
-import dev.starling.internal.host.store.AtomicFile;
 
 import static dev.starling.internal.core.util.Nanos.HOUR;
 import static dev.starling.internal.core.util.Nanos.SECOND;
@@ -9,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.store.AtomicFile;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
