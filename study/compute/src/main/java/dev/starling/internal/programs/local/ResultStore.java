@@ -94,7 +94,7 @@ public final class ResultStore {
         journal.writing(name);
         if (units.publishesEachResult()) {
             // After a power cut, the journal must say that the file is this job's.
-            journal.sync();
+            sync();
         }
         units.store(name, settled.outcome().output());
         journal.settled(name, new Journal.Entry(settled.resultToken(), settled.workers(), digestOf(name)));
@@ -134,8 +134,13 @@ public final class ResultStore {
     }
 
     public void finish() throws IOException {
-        journal.sync();
+        sync();
         units.finish();
+    }
+
+    private void sync() throws IOException {
+        journal.sync();
+        units.sync();
     }
 
     private static String digest(byte[] input) {

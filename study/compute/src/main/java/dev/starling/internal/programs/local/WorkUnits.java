@@ -47,6 +47,6 @@ public interface WorkUnits {
     /** Completes the output after the last result. */
     default void finish() throws IOException {}
 
-    /** Makes the earlier calls of {@link #forget} durable. */
+    /** Makes the earlier calls of {@link #store} and {@link #forget} durable. */
     default void sync() throws IOException {}
 }
