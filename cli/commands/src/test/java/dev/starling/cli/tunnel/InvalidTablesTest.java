@@ -209,6 +209,6 @@ class InvalidTablesTest {
     @ValueSource(strings = {"alow", "only"})
     void a_public_table_with_an_unknown_key_admits_no_peer(String key) throws IOException {
         assertThat(admitted(SSH + "public = true")).isEqualTo("abc");
-        assertThat(admitted(SSH + "public = true;" + key + " = ['a']")).isEmpty();
+        assertThat(admitted(SSH + "public = true;" + key + " = [a]")).isEmpty();
     }
 }
