@@ -45,10 +45,6 @@ module dev.starling.core {
             dev.starling.host,
             dev.starling.libp2p,
             dev.starling.simulator;
-    exports dev.starling.internal.core.crypto.startup to
-            dev.starling.host,
-            dev.starling.simulator,
-            dev.starling.sockets;
     exports dev.starling.internal.core.encoding to
             dev.starling.host,
             dev.starling.ipfs,

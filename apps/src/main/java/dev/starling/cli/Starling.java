@@ -7,7 +7,6 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.cli.terminal.StandardStreams;
 import dev.starling.cli.terminal.TextOnlyOutput;
-import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
 import dev.starling.internal.host.platform.Variables;
 import dev.starling.node.service.ServiceLog;
 import java.io.IOException;
@@ -38,13 +37,11 @@ public final class Starling {
         System.getProperties().putIfAbsent("io.netty.machineId", "00:00:00:00:00:01");
         // The library's warnings would otherwise have a second line with a date and a method's name.
         System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "starling: %5$s%6$s%n");
-        // The launcher's copy of BouncyCastle has no signature to verify.
-        DeferredBouncyCastle.end();
         if (Boolean.getBoolean("starling.nativeCurves")) {
-            NativeCrypto.loadCurvesWhenBusy();
+            NativeCrypto.loadCurves();
         }
         if (Boolean.getBoolean("starling.nativeSha1")) {
-            NativeCrypto.loadSha1WhenBusy();
+            NativeCrypto.loadSha1();
         }
         if (Boolean.getBoolean("starling.bulk")) {
             CipherWarmUp.begin();

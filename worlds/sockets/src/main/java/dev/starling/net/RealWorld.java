@@ -1,10 +1,9 @@
 package dev.starling.net;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ChaCha20Poly1305;
-import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
-import dev.starling.internal.core.crypto.startup.JdkAlgorithms;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.errno.Errno;
 import dev.starling.internal.host.link.LinkDriver;
@@ -69,7 +68,6 @@ public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
-        DeferredBouncyCastle.begin();
         ChaCha20Poly1305.useJdkPoly1305(CpuFeatures.hasVectorPoly1305());
         Errno.load();
         InternalWorld.register(RealWorld.class, world -> world.new InternalView());
@@ -212,7 +210,7 @@ public final class RealWorld implements World {
         Peer peer = host.peer();
         peers.add(peer);
         host.openOnDemand();
-        JdkAlgorithms.loadPolicy();
+        JdkCrypto.loadPolicy();
         if (closed) {
             peer.close();
             refuseIfClosed();

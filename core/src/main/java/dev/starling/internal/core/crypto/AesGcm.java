@@ -59,8 +59,8 @@ public final class AesGcm {
             throw new IndexOutOfBoundsException(
                     length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
         }
-        AesWarmUp.onRecord(length);
         try {
+            AesWarmUp.onRecord(length);
             Cipher ready = init(Cipher.ENCRYPT_MODE, sequence);
             ready.updateAAD(ad, adFrom, adLength);
             return ready.doFinal(in, from, length, out, to);
@@ -83,8 +83,8 @@ public final class AesGcm {
         if (length < TAG_BYTES) {
             return -1;
         }
-        AesWarmUp.onRecord(length);
         try {
+            AesWarmUp.onRecord(length);
             Cipher ready = init(Cipher.DECRYPT_MODE, sequence);
             ready.updateAAD(ad, adFrom, adLength);
             return ready.doFinal(in, from, length, out, to);
@@ -99,12 +99,11 @@ public final class AesGcm {
         secret = null;
     }
 
-    private Cipher init(int mode, long sequence)
-            throws GeneralSecurityException, InvalidKeyException, InvalidAlgorithmParameterException {
+    private Cipher init(int mode, long sequence) throws GeneralSecurityException {
         Cipher ready = cipher;
         SecretKeySpec keySpec = secret;
         if (ready == null || keySpec == null) {
-            ready = Cipher.getInstance("AES/GCM/NoPadding");
+            ready = JdkCrypto.cipher(JdkCrypto.AES_GCM);
             keySpec = new SecretKeySpec(key, "AES");
             cipher = ready;
             secret = keySpec;

@@ -1,6 +1,5 @@
 package dev.starling.internal.core.crypto;
 
-import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 
 /**
@@ -9,7 +8,6 @@ import org.bouncycastle.crypto.CryptoServicesRegistrar;
  */
 final class BouncyCastle {
     static {
-        DeferredBouncyCastle.end();
         // Without its own copy, a thread gets the same parameters from the global table.
         CryptoServicesRegistrar.clearThreadProperty(CryptoServicesRegistrar.Property.DSA_DEFAULT_PARAMS);
         CryptoServicesRegistrar.clearThreadProperty(CryptoServicesRegistrar.Property.DH_DEFAULT_PARAMS);

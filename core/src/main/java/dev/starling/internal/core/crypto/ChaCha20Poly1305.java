@@ -29,19 +29,22 @@ public final class ChaCha20Poly1305 {
     private static final int NONCE_BYTES = 12;
     private static final int COUNTER_AT = 4;
 
-    private static final int SIMULATED_SHORT_BYTES_MAX = 1024;
-
     /**
      * All keys on a thread share one cipher, because each message reinitialises it anyway and it is larger than all
-     * other state of an idle connection. Each direction has its own, because a JDK cipher rejects the key and nonce
-     * that it used last.
+     * other state of an idle connection. Each direction has its own, because a JDK cipher refuses to encrypt with the key
+     * and nonce that it used last.
      */
-    private static final ThreadLocal<Cipher> SEALING = ThreadLocal.withInitial(ChaCha20Poly1305::cipher);
+    private static final ThreadLocal<Cipher> SEALING = perThread("ChaCha20-Poly1305");
 
-    private static final ThreadLocal<Cipher> OPENING = ThreadLocal.withInitial(ChaCha20Poly1305::cipher);
-    private static final IvParameterSpec ANOTHER_NONCE = new IvParameterSpec(
-            new byte[] {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1 // Real nonces start with four zero bytes.
-            });
+    private static final ThreadLocal<Cipher> OPENING = perThread("ChaCha20-Poly1305");
+
+    /** The stream cipher without authentication. */
+    private static final ThreadLocal<Cipher> STREAM = perThread("ChaCha20");
+
+    /** Zeros that yield ChaCha20's first block, half of which is the Poly1305 key (RFC 8439 §2.6). */
+    private static final byte[] ZERO_BLOCK = new byte[64];
+
+    private static volatile boolean jdkMacIsFast = true;
 
     private final SecretKeySpec key;
 
@@ -57,14 +60,6 @@ public final class ChaCha20Poly1305 {
         this.key = new SecretKeySpec(key, "ChaCha20");
     }
 
-    /** The ChaCha20 stream cipher without authentication. */
-    private static final ThreadLocal<Cipher> STREAM = ThreadLocal.withInitial(() -> cipher("ChaCha20"));
-
-    /** Zeros that yield ChaCha20's first block, half of which is the Poly1305 key (RFC 8439 §2.6). */
-    private static final byte[] ZERO_BLOCK = new byte[64];
-
-    private static volatile boolean jdkMacIsFast = true;
-
     /**
      * Selects the Poly1305 implementation for the whole process. Code that can inspect the processor calls this once at
      * startup. The output is the same with either implementation.
@@ -75,16 +70,8 @@ public final class ChaCha20Poly1305 {
         jdkMacIsFast = multiplies;
     }
 
-    private static Cipher cipher() {
-        return cipher("ChaCha20-Poly1305");
-    }
-
-    private static Cipher cipher(String name) {
-        try {
-            return Cipher.getInstance(name);
-        } catch (GeneralSecurityException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
+    private static ThreadLocal<Cipher> perThread(String transformation) {
+        return ThreadLocal.withInitial(() -> JdkCrypto.cipher(transformation));
     }
 
     /**
@@ -100,14 +87,6 @@ public final class ChaCha20Poly1305 {
         if (to < 0 || out.length - to < length + TAG_BYTES) {
             throw new IndexOutOfBoundsException(
                     length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
-        }
-        if (avoidsJdk(length)) {
-            ChaCha20 stream = new ChaCha20(key.getEncoded(), counter);
-            Poly1305 mac = stream.authenticator();
-            stream.apply(in, from, length, out, to);
-            authenticate(mac, ad, out, to, length);
-            mac.tag(out, to + length);
-            return length + TAG_BYTES;
         }
         // The JDK's AEAD rejects the key and nonce that it used last, which a repeated simulation presents again.
         if (!jdkMacIsFast || SimulationScope.isActive()) {
@@ -134,42 +113,16 @@ public final class ChaCha20Poly1305 {
         if (length < TAG_BYTES) {
             return -1;
         }
-        int plain = length - TAG_BYTES;
-        if (avoidsJdk(plain)) {
-            ChaCha20 stream = new ChaCha20(key.getEncoded(), counter);
-            Poly1305 mac = stream.authenticator();
-            authenticate(mac, ad, in, from, plain);
-            if (!mac.matches(in, from + plain)) {
-                return -1;
-            }
-            stream.apply(in, from, plain, out, to);
-            return plain;
-        }
         if (!jdkMacIsFast || SimulationScope.isActive()) {
             return openWithOwnMac(counter, ad, in, from, length, out, to);
         }
         try {
             Cipher cipher = OPENING.get();
-            IvParameterSpec nonce = nonce(counter);
-            try {
-                init(cipher, Cipher.DECRYPT_MODE, nonce, ad);
-            } catch (InvalidKeyException repeatedNonce) {
-                // The key and nonce repeat if an on-path attacker replays a message to two connections.
-                cipher.init(Cipher.DECRYPT_MODE, key, ANOTHER_NONCE);
-                init(cipher, Cipher.DECRYPT_MODE, nonce, ad);
-            }
+            init(cipher, Cipher.DECRYPT_MODE, nonce(counter), ad);
             return cipher.doFinal(in, from, length, out, to);
         } catch (GeneralSecurityException altered) {
             return -1;
         }
-    }
-
-    /**
-     * Returns whether a message is too short for a JDK cipher to pay off in a simulation, whose threads are
-     * too short-lived to reuse a cipher.
-     */
-    private static boolean avoidsJdk(int length) {
-        return length <= SIMULATED_SHORT_BYTES_MAX && SimulationScope.isActive();
     }
 
     private int sealWithOwnMac(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
@@ -209,15 +162,8 @@ public final class ChaCha20Poly1305 {
      * Initialises the stream cipher, derives the Poly1305 key, and leaves the key stream at the start of the message.
      */
     private Poly1305 begin(Cipher stream, long counter) throws GeneralSecurityException {
-        ChaCha20ParameterSpec start = new ChaCha20ParameterSpec(nonceBytes(counter), 0);
-        try {
-            stream.init(Cipher.ENCRYPT_MODE, key, start);
-        } catch (InvalidKeyException repeatedNonce) {
-            // The JDK cipher rejects the key and nonce that it used last. Encryption never repeats them, but decryption
-            // may.
-            stream.init(Cipher.ENCRYPT_MODE, key, new ChaCha20ParameterSpec(ANOTHER_NONCE.getIV(), 0));
-            stream.init(Cipher.ENCRYPT_MODE, key, start);
-        }
+        // Both modes give the same key stream, but only this one accepts the key and nonce of the previous message.
+        stream.init(Cipher.DECRYPT_MODE, key, new ChaCha20ParameterSpec(nonceBytes(counter), 0));
         return new Poly1305(stream.update(ZERO_BLOCK));
     }
 
@@ -244,8 +190,7 @@ public final class ChaCha20Poly1305 {
         return nonce;
     }
 
-    private void init(Cipher cipher, int mode, IvParameterSpec nonce, byte[] ad)
-            throws InvalidKeyException, InvalidAlgorithmParameterException {
+    private void init(Cipher cipher, int mode, IvParameterSpec nonce, byte[] ad) throws GeneralSecurityException {
         cipher.init(mode, key, nonce);
         if (ad.length > 0) {
             cipher.updateAAD(ad);

@@ -1,8 +1,6 @@
 package dev.starling.internal.core.crypto;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
-import dev.starling.internal.core.crypto.startup.JdkAlgorithms;
 import dev.starling.internal.core.crypto.startup.PieceDigests;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -14,7 +12,7 @@ public final class Hashes {
     /** HKDF numbers its blocks with one byte (RFC 5869 §2.3). */
     private static final int HKDF_BYTES_MAX = 255 * Sha256.BYTES;
 
-    private static final MessageDigest SHA_256 = digest("SHA-256");
+    private static final MessageDigest SHA_256 = JdkCrypto.digest("SHA-256");
 
     private Hashes() {}
 
@@ -23,7 +21,7 @@ public final class Hashes {
      * not thread-safe.
      */
     public static final class Repeated {
-        private final MessageDigest digest = digest("SHA-256");
+        private final MessageDigest digest = JdkCrypto.digest("SHA-256");
         private final byte[] hash = new byte[32];
 
         /** Creates a hasher. */
@@ -53,7 +51,7 @@ public final class Hashes {
 
         /** Creates a SHA-256 hasher. */
         public Running() {
-            this(Hashes.digest("SHA-256"));
+            this(JdkCrypto.digest("SHA-256"));
         }
 
         /** Returns a SHA-1 hasher, as needed for BitTorrent pieces. */
@@ -83,12 +81,7 @@ public final class Hashes {
     }
 
     private static MessageDigest newSha256() {
-        try {
-            // Cloning avoids the provider lookup, which takes longer than hashing an id.
-            return (MessageDigest) SHA_256.clone();
-        } catch (CloneNotSupportedException otherProvider) {
-            return digest("SHA-256");
-        }
+        return JdkCrypto.copy(SHA_256);
     }
 
     /**
@@ -114,10 +107,6 @@ public final class Hashes {
 
     /** Returns the 32-byte HMAC-SHA-256 (RFC 2104) of the concatenated {@code parts}. */
     public static byte[] hmacSha256(byte[] key, byte[]... parts) {
-        byte[] fromJdk = DeferredBouncyCastle.isActive() ? JdkAlgorithms.hmacSha256(key, parts) : null;
-        if (fromJdk != null) {
-            return fromJdk;
-        }
         return JdkDigest.hmac(newSha256(), key, parts);
     }
 
@@ -137,19 +126,11 @@ public final class Hashes {
 
     /** Returns the 20-byte HMAC-SHA-1 of the concatenated {@code parts}. Use it only for STUN (RFC 8489 §14.5). */
     public static byte[] hmacSha1(byte[] key, byte[]... parts) {
-        return JdkDigest.hmac(digest("SHA-1"), key, parts);
-    }
-
-    private static MessageDigest digest(String name) {
-        try {
-            return MessageDigest.getInstance(name);
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
+        return JdkDigest.hmac(JdkCrypto.digest("SHA-1"), key, parts);
     }
 
     private static byte[] digest(String name, byte[]... parts) {
-        return digest(digest(name), parts);
+        return digest(JdkCrypto.digest(name), parts);
     }
 
     private static byte[] digest(MessageDigest digest, byte[]... parts) {

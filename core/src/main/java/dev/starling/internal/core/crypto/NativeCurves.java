@@ -15,13 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link dev.starling.identity.CurveProvider}. An instance computes with one provider. All methods are thread-safe. */
 public final class NativeCurves {
-    /** This many operations take about as long as loading a native library. */
-    private static final int BUSY_AFTER = 1_000;
-
     private static final int KEY_CACHE_SIZE = 1 << 10;
-    private static final AtomicLong OPERATIONS = new AtomicLong();
     private static volatile @Nullable NativeCurves inUse;
-    private static volatile @Nullable Runnable whenBusy;
 
     private record CachedKey(Bytes raw, java.security.PublicKey key) {}
 
@@ -60,19 +55,9 @@ public final class NativeCurves {
         return Optional.ofNullable(inUse).map(used -> used.provider.getName());
     }
 
-    public static void onHeavyUse(Runnable callback) {
-        whenBusy = callback;
-        OPERATIONS.set(0);
-    }
-
-    /** Counts one operation and returns the provider in use, or null if no provider has been set. */
-    static @Nullable NativeCurves forOperation() {
-        NativeCurves present = inUse;
-        Runnable callback = whenBusy;
-        if (present == null && callback != null && OPERATIONS.incrementAndGet() == BUSY_AFTER) {
-            callback.run();
-        }
-        return present;
+    /** Returns the provider that the process has chosen, or null for BouncyCastle. */
+    static @Nullable NativeCurves chosen() {
+        return inUse;
     }
 
     boolean tryAgree(byte[] secret, byte[] peerPublic, byte[] shared) {

@@ -19,13 +19,9 @@ public final class PasswordSeal {
     /** The length of a nonce in bytes. The caller must choose a random nonce for each message. */
     public static final int IV_BYTES = 12;
 
-    private static final String CIPHER = "AES/GCM/NoPadding";
     private static final int TAG_BITS = 128;
 
     private final byte[] key;
-
-    /** Cached because looking up the provider takes longer than encrypting a message. */
-    private final Provider provider;
 
     /** A cipher for the next decryption. Encryption cannot share one, because a cipher rejects the nonce that it used last. */
     private final AtomicReference<@Nullable Cipher> spare = new AtomicReference<>();
@@ -37,11 +33,6 @@ public final class PasswordSeal {
      */
     public PasswordSeal(String password, String salt) {
         key = StretchedKeys.pbkdf2(password, salt);
-        try {
-            provider = Cipher.getInstance(CIPHER).getProvider();
-        } catch (GeneralSecurityException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
     }
 
     /** Returns the derived 32-byte secret key. */
@@ -56,7 +47,7 @@ public final class PasswordSeal {
      */
     public byte[] seal(byte[] iv, byte[] message) {
         try {
-            return init(Cipher.getInstance(CIPHER, provider), Cipher.ENCRYPT_MODE, iv)
+            return init(JdkCrypto.cipher(JdkCrypto.AES_GCM), Cipher.ENCRYPT_MODE, iv)
                     .doFinal(message);
         } catch (GeneralSecurityException everyJdkHasIt) {
             throw new IllegalStateException(everyJdkHasIt);
@@ -67,7 +58,7 @@ public final class PasswordSeal {
     public Optional<byte[]> open(byte[] iv, byte[] sealed) {
         try {
             Cipher taken = spare.getAndSet(null);
-            Cipher cipher = taken == null ? Cipher.getInstance(CIPHER, provider) : taken;
+            Cipher cipher = taken == null ? JdkCrypto.cipher(JdkCrypto.AES_GCM) : taken;
             byte[] message = init(cipher, Cipher.DECRYPT_MODE, iv).doFinal(sealed);
             spare.set(cipher);
             return Optional.of(message);

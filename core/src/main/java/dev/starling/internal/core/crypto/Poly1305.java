@@ -34,16 +34,13 @@ final class Poly1305 {
 
     /** @param key a 32-byte key that is used for only one message */
     Poly1305(byte[] key) {
-        this((long) LONG.get(key, 0), (long) LONG.get(key, 8), (long) LONG.get(key, 16), (long) LONG.get(key, 24));
-    }
-
-    /** Takes the key as four little-endian words. */
-    Poly1305(long low, long high, long lowKey, long highKey) {
+        long low = (long) LONG.get(key, 0);
+        long high = (long) LONG.get(key, 8);
         r0 = low & 0xffc0fffffffL;
         r1 = (low >>> 44 | high << 20) & 0xfffffc0ffffL;
         r2 = high >>> 24 & 0x00ffffffc0fL;
-        this.lowKey = lowKey;
-        this.highKey = highKey;
+        lowKey = (long) LONG.get(key, 16);
+        highKey = (long) LONG.get(key, 24);
     }
 
     /** Adds a part of the message, padded with zeros to whole blocks as the AEAD requires (§2.8). */

@@ -11,16 +11,10 @@ public final class Sha256 {
     /** The length of a hash, in bytes. */
     public static final int BYTES = 32;
 
-    private final MessageDigest digest;
+    private final MessageDigest digest = JdkCrypto.digest("SHA-256");
 
     /** Creates a hash of empty input. */
-    public Sha256() {
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
-    }
+    public Sha256() {}
 
     /** Appends {@code data} to the input. */
     public void update(byte[] data) {
@@ -29,10 +23,6 @@ public final class Sha256 {
 
     /** Returns the hash of all input so far. More input may be added afterwards. */
     public byte[] currentDigest() {
-        try {
-            return ((MessageDigest) digest.clone()).digest();
-        } catch (CloneNotSupportedException everyJdkCopiesIt) {
-            throw new IllegalStateException(everyJdkCopiesIt);
-        }
+        return JdkCrypto.copy(digest).digest();
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.filesharing.transfer;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.filesharing.transfer.Downloads.Protocol;
@@ -307,8 +308,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
     }
 
     private Bytes digest() {
-        try {
-            MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+            MessageDigest sha1 = JdkCrypto.digest("SHA-1");
             byte[] bytes = new byte[READ_BYTES];
             for (long at = 0; at < plan.file.bytes(); at += bytes.length) {
                 int length = (int) Math.min(bytes.length, plan.file.bytes() - at);
@@ -316,9 +316,6 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
                 sha1.update(bytes, 0, length);
             }
             return Bytes.wrap(sha1.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-1", e);
-        }
     }
 
     private void fail(PeerException why) {

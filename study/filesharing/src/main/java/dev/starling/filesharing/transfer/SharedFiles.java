@@ -1,5 +1,6 @@
 package dev.starling.filesharing.transfer;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import dev.starling.filesharing.gnutella.GnutellaMessage.Result;
 import dev.starling.filesharing.gnutella.Library;
@@ -131,7 +132,7 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
 
     private void digest(long number, Location location) {
         try {
-            MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+            MessageDigest sha1 = JdkCrypto.digest("SHA-1");
             byte[] bytes = new byte[(int) Math.min(READ_BYTES, location.entry.bytes())];
             for (long at = 0; at < location.entry.bytes() && !closed; at += bytes.length) {
                 int length = (int) Math.min(bytes.length, location.entry.bytes() - at);
@@ -145,8 +146,6 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
             }
         } catch (PeerException unreadable) {
             // The file is offered without a hash, and its upload reports the error.
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-1", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.internal.core.crypto.packet;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ public final class HeaderCipher {
         aes = suite == CipherSuite.AES_128_GCM;
         this.key = suite.key(key);
         try {
-            cipher = Cipher.getInstance(aes ? "AES/ECB/NoPadding" : "ChaCha20");
+            cipher = JdkCrypto.cipher(aes ? "AES/ECB/NoPadding" : "ChaCha20");
             if (aes) {
                 cipher.init(Cipher.ENCRYPT_MODE, this.key);
             }

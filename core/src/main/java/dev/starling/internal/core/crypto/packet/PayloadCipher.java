@@ -1,5 +1,6 @@
 package dev.starling.internal.core.crypto.packet;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import javax.crypto.AEADBadTagException;
@@ -57,7 +58,7 @@ public final class PayloadCipher {
 
     private Cipher init(int mode, long number) throws GeneralSecurityException {
         if (cipher == null) {
-            cipher = Cipher.getInstance(aes ? "AES/GCM/NoPadding" : "ChaCha20-Poly1305");
+            cipher = JdkCrypto.cipher(aes ? JdkCrypto.AES_GCM : "ChaCha20-Poly1305");
         }
         byte[] bytes = nonce.putLong(IV_BYTES - Long.BYTES, ivSuffix ^ number).array();
         cipher.init(mode, key, aes ? new GCMParameterSpec(Byte.SIZE * TAG_BYTES, bytes) : new IvParameterSpec(bytes));

@@ -1,5 +1,6 @@
 package dev.starling.internal.core.crypto.packet;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
@@ -14,7 +15,7 @@ public final class Rc4 {
     /** Creates the cipher of one direction. */
     public Rc4(byte[] key) {
         try {
-            cipher = Cipher.getInstance(ALGORITHM);
+            cipher = JdkCrypto.cipher(ALGORITHM);
             cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, ALGORITHM));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM has no RC4, which BitTorrent's stream encryption needs", e);

@@ -1,5 +1,6 @@
 package dev.starling.internal.core.crypto.startup;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.internal.core.crypto.simulation.SimulationScope;
 import java.security.GeneralSecurityException;
 import java.security.ProviderException;
@@ -38,13 +39,9 @@ public final class AesWarmUp {
     }
 
     /** Reports a record that the cipher processes. */
-    public static void onRecord(int bytes) {
-        try {
-            if (OF_PROCESS.countRecord(bytes) && !encryptZeros(Cipher.getInstance("AES/GCM/NoPadding"))) {
-                skip();
-            }
-        } catch (GeneralSecurityException | ProviderException unavailable) {
-            skip();
+    public static void onRecord(int bytes) throws GeneralSecurityException {
+        if (OF_PROCESS.countRecord(bytes)) {
+            encryptZeros();
         }
     }
 
@@ -56,11 +53,8 @@ public final class AesWarmUp {
                 && ++records > RECORDS_SKIPPED;
     }
 
-    /** Returns false without using the cipher if it is not the JDK's. Native code and hardware tokens gain nothing from the calls. */
-    static boolean encryptZeros(Cipher cipher) throws GeneralSecurityException {
-        if (!cipher.getProvider().getName().equals("SunJCE")) {
-            return false;
-        }
+    private static void encryptZeros() throws GeneralSecurityException {
+        Cipher cipher = JdkCrypto.cipher(JdkCrypto.AES_GCM);
         byte[] zeros = new byte[BLOCK_BYTES];
         byte[] discarded = new byte[2 * BLOCK_BYTES];
         cipher.init(
@@ -70,6 +64,5 @@ public final class AesWarmUp {
         for (int i = 0; i < CALLS_PER_RECORD; i++) {
             cipher.update(zeros, 0, BLOCK_BYTES, discarded, 0);
         }
-        return true;
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.internal.webrtc.dtls;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
 import java.security.MessageDigest;
@@ -37,12 +38,8 @@ public record Fingerprint(String algorithm, Bytes digest) {
     }
 
     boolean matches(Bytes certificate) {
-        try {
-            MessageDigest hash = MessageDigest.getInstance(algorithm.toUpperCase(Locale.ROOT));
+MessageDigest hash = JdkCrypto.digest(algorithm.toUpperCase(Locale.ROOT));
             return MessageDigest.isEqual(hash.digest(certificate.backingArray()), digest.backingArray());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JDK lacks " + algorithm, e);
-        }
     }
 
     /** Returns the form that SDP uses, such as {@code sha-256 4A:AD:…}. */

@@ -1,5 +1,6 @@
 package dev.starling.internal.srp.summary;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -78,11 +79,7 @@ public final class SummaryTrie {
     private @Nullable CacheSummary rootSummary;
 
     public SummaryTrie() {
-        try {
-            sha1 = MessageDigest.getInstance("SHA-1");
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
+        sha1 = JdkCrypto.digest("SHA-1");
     }
 
     int size() {

@@ -1,5 +1,6 @@
 package dev.starling.internal.programs.wasm;
 
+import dev.starling.internal.core.crypto.JdkCrypto;
 import com.dylibso.chicory.runtime.HostFunction;
 import com.dylibso.chicory.runtime.ImportFunction;
 import com.dylibso.chicory.runtime.Instance;
@@ -249,8 +250,7 @@ final class WasiCalls {
 
     private int random(Instance instance, Memory memory, int to, int length) {
         consumeFuel(instance, Integer.toUnsignedLong(length));
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+            MessageDigest sha256 = JdkCrypto.digest("SHA-256");
             if (seed == null) {
                 seed = sha256.digest(input);
             }
@@ -263,8 +263,5 @@ final class WasiCalls {
                 at += count;
             }
             return DONE;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each JVM has SHA-256", e);
-        }
     }
 }
