@@ -84,7 +84,8 @@ select_profile() { # select_profile ARGUMENT…
     'testbed '*) use general standard testbed ;;
     'simulate '* | 'lab '*) use general cluster simulation ;;
     'seed '*) use general metrics server seed ciphers native-curves ;;
-    'subscribe '* | 'tracker '*) use general standard server native-curves ;;
+    'subscribe '*) use general standard server native-curves ;;
+    'tracker '*) use general standard server ;;
     'chat '*) use general standard server chat ciphers ;;
     'topic '* | 'provide '*) use general standard server ciphers native-curves ;;
     'cursors '*) use general standard short server cursors ;;

@@ -1,9 +1,9 @@
 package dev.starling.net;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ChaCha20Poly1305;
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.errno.Errno;
 import dev.starling.internal.host.link.LinkDriver;

@@ -58,7 +58,7 @@ final class StartUpTest {
         assertThat(lines)
                 .anyMatch(line -> line.contains(" org.bouncycastle."))
                 .noneMatch(line -> line.contains(".SrpContext "))
-.noneMatch(line -> line.contains(" java.text.SimpleDateFormat "));
+                .noneMatch(line -> line.contains(" java.text.SimpleDateFormat "));
     }
 
     @Test

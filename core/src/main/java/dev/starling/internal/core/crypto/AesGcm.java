@@ -2,8 +2,6 @@ package dev.starling.internal.core.crypto;
 
 import dev.starling.internal.core.crypto.startup.AesWarmUp;
 import java.security.GeneralSecurityException;
-import java.security.InvalidAlgorithmParameterException;
-import java.security.InvalidKeyException;
 import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;

@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.startup.PieceDigests;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import org.bouncycastle.crypto.digests.Blake2bDigest;
 
 /** Hash functions, HMAC and HKDF. The static methods are thread-safe. */

@@ -8,7 +8,6 @@ import java.security.Signature;
 import java.security.spec.EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import javax.crypto.KeyAgreement;
 import org.jspecify.annotations.Nullable;

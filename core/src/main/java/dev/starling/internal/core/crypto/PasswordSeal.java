@@ -2,7 +2,6 @@ package dev.starling.internal.core.crypto;
 
 import dev.starling.core.Bytes;
 import java.security.GeneralSecurityException;
-import java.security.Provider;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.Cipher;

@@ -1,7 +1,6 @@
 package dev.starling.internal.core.crypto;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A running SHA-256 hash whose intermediate value can be read at any time, as handshake transcripts require. This class

@@ -50,7 +50,9 @@ public final class X25519 {
 
     static boolean computeAgreement(byte[] secret, byte[] peerPublic, byte[] out32) {
         NativeCurves chosen = NativeCurves.chosen();
-        return chosen != null ? chosen.tryAgree(secret, peerPublic, out32) : org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
+        return chosen != null
+                ? chosen.tryAgree(secret, peerPublic, out32)
+                : org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.starling.internal.host.peer;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import java.security.CodeSource;
-import org.jspecify.annotations.Nullable;
 
 /** Checks BouncyCastle's version before a peer starts, because an old one would otherwise fail much later and on another thread. */
 final class BouncyCastleCheck {

@@ -1,10 +1,10 @@
 package dev.starling.filesharing.transfer;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.filesharing.transfer.Downloads.Protocol;
 import dev.starling.filesharing.transfer.Downloads.RemoteFile;
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -13,7 +13,6 @@ import dev.starling.transfer.Progress;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -308,14 +307,14 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
     }
 
     private Bytes digest() {
-            MessageDigest sha1 = JdkCrypto.digest("SHA-1");
-            byte[] bytes = new byte[READ_BYTES];
-            for (long at = 0; at < plan.file.bytes(); at += bytes.length) {
-                int length = (int) Math.min(bytes.length, plan.file.bytes() - at);
-                part.read(at, bytes, 0, length);
-                sha1.update(bytes, 0, length);
-            }
-            return Bytes.wrap(sha1.digest());
+        MessageDigest sha1 = JdkCrypto.digest("SHA-1");
+        byte[] bytes = new byte[READ_BYTES];
+        for (long at = 0; at < plan.file.bytes(); at += bytes.length) {
+            int length = (int) Math.min(bytes.length, plan.file.bytes() - at);
+            part.read(at, bytes, 0, length);
+            sha1.update(bytes, 0, length);
+        }
+        return Bytes.wrap(sha1.digest());
     }
 
     private void fail(PeerException why) {

@@ -1,17 +1,16 @@
 package dev.starling.filesharing.transfer;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import dev.starling.filesharing.gnutella.GnutellaMessage.Result;
 import dev.starling.filesharing.gnutella.Library;
 import dev.starling.filesharing.gnutella.transfer.UploadMachine.Offered;
 import dev.starling.filesharing.napster.NapsterMessage.Tune;
+import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.starling.internal.core.crypto.startup;
 import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.internal.core.crypto.simulation.SimulationScope;
 import java.security.GeneralSecurityException;
-import java.security.ProviderException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;

@@ -2,11 +2,7 @@ package dev.starling.internal.core.crypto.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.GeneralSecurityException;
-import java.security.Provider;
 import java.util.stream.IntStream;
-import javax.crypto.Cipher;
-import org.bouncycastle.jcajce.provider.symmetric.AES;
 import org.junit.jupiter.api.Test;
 
 /** The warm-up must cost a bounded time, and only where it helps. */

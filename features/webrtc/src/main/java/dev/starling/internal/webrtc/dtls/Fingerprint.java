@@ -1,10 +1,9 @@
 package dev.starling.internal.webrtc.dtls;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.core.crypto.JdkCrypto;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
@@ -38,8 +37,8 @@ public record Fingerprint(String algorithm, Bytes digest) {
     }
 
     boolean matches(Bytes certificate) {
-MessageDigest hash = JdkCrypto.digest(algorithm.toUpperCase(Locale.ROOT));
-            return MessageDigest.isEqual(hash.digest(certificate.backingArray()), digest.backingArray());
+        MessageDigest hash = JdkCrypto.digest(algorithm.toUpperCase(Locale.ROOT));
+        return MessageDigest.isEqual(hash.digest(certificate.backingArray()), digest.backingArray());
     }
 
     /** Returns the form that SDP uses, such as {@code sha-256 4A:AD:…}. */

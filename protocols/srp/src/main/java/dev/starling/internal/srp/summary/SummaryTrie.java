@@ -1,13 +1,12 @@
 package dev.starling.internal.srp.summary;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.JdkCrypto;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
