@@ -7,6 +7,9 @@ package dev.starling.internal.core.crypto;
 public final class CertificateRefused extends Exception {
     private static final long serialVersionUID = 1L;
 
+    /** The code for a key or a signature algorithm that is not accepted. */
+    public static final String UNSUPPORTED_KEY = "certificate-key";
+
     private final String code;
 
     CertificateRefused(String code, String reason) {

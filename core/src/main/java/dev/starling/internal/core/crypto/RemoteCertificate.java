@@ -80,7 +80,7 @@ public final class RemoteCertificate {
         }
         if (key == null) {
             throw new CertificateRefused(
-                    "certificate-key",
+                    CertificateRefused.UNSUPPORTED_KEY,
                     "the certificate's key of " + Der.encode(parts.keyInfo()).length
                             + " bytes is not P-256, P-384, Ed25519 or RSA of " + Rsa.MODULUS_BITS_MIN + " to "
                             + Rsa.MODULUS_BITS_MAX + " bits");
@@ -118,7 +118,7 @@ public final class RemoteCertificate {
         SignatureScheme scheme = SignatureScheme.ofAlgorithm(certificate[1]);
         if (scheme == null || signature.length > SIGNATURE_BYTES_MAX) {
             throw new CertificateRefused(
-                    "certificate-key",
+                    CertificateRefused.UNSUPPORTED_KEY,
                     "signed by an algorithm that is not accepted: " + Bytes.wrap(Der.encode(certificate[1])));
         }
         return new Parts(Der.encode(certificate[0]), scheme, signature, validity, fields[6], signedKey);

@@ -22,6 +22,8 @@ final class WebRtcTargets {
                             "\na=ice-lite"),
                     WebRtcTargets::description),
             new FuzzTarget("dtls-handshake", DtlsScript::handshake),
+            new FuzzTarget("dtls-messages", DtlsScript::messages),
+            new FuzzTarget("dtls-records", DtlsScript::records),
             new FuzzTarget("webrtc-direct-listener", DtlsScript::listener),
             new FuzzTarget("sctp-session", SctpScript::run));
 

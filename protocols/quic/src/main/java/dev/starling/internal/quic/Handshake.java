@@ -124,12 +124,23 @@ public final class Handshake implements FrameOwner {
             onLateMessage(message);
             return;
         }
+        if (!connection.client && hasSessionId(message)) {
+            throw TransportError.PROTOCOL_VIOLATION.exception("the ClientHello has a session ID");
+        }
         running.notice(message);
         running.role.message(message, env);
         byte[] parameters = running.common.takeTransportParameters();
         if (parameters != null) {
             connection.onParameters(TransportParameters.decode(parameters, connection.client));
         }
+    }
+
+    /** Returns whether a ClientHello requests middlebox compatibility, which QUIC forbids (RFC 9001 §8.4). */
+    private static boolean hasSessionId(byte[] message) {
+        int lengthOffset = RANDOM_OFFSET + RANDOM_BYTES;
+        return TlsHandshake.type(message) == TlsHandshakeMessages.CLIENT_HELLO
+                && message.length > lengthOffset
+                && message[lengthOffset] != 0;
     }
 
     /** Ignores session tickets, which are the only messages that may follow the handshake (RFC 9001 §4.4, §4.6.1 and §6). */

@@ -2,6 +2,7 @@ package dev.starling.internal.webrtc.dtls;
 
 import dev.starling.internal.libp2p.security.struct.TlsStructWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** The client's side of the handshake. */
@@ -9,6 +10,14 @@ final class ClientHandshake extends Handshake {
     private static final List<Integer> SUITES = List.of(ECDHE_ECDSA_AES_128_GCM, ECDHE_RSA_AES_128_GCM);
     /** No media is sent, but pion closes a connection for which no SRTP profile was negotiated (RFC 5764 §4.1.2). */
     private static final List<Integer> SRTP_PROFILES = List.of(0x0007, 0x0001);
+
+    private static final List<Integer> OFFERED_EXTENSIONS = List.of(
+            SUPPORTED_GROUPS,
+            EC_POINT_FORMATS,
+            SIGNATURE_ALGORITHMS,
+            USE_SRTP,
+            EXTENDED_MASTER_SECRET,
+            RENEGOTIATION_INFO);
 
     private static final int COOKIE_EXCHANGES_MAX = 3;
 
@@ -59,12 +68,17 @@ final class ClientHandshake extends Handshake {
 
     @Override
     void receive(HandshakeMessage message, RandomGenerator random) throws DtlsException {
+        if (message.type() == HandshakeMessage.HELLO_REQUEST) {
+            // A client ignores it during a handshake, and it is not part of the transcript (RFC 5246 §7.4.1.1).
+            new StructReader(message.body()).finish();
+            return;
+        }
         if (message.type() == HandshakeMessage.HELLO_VERIFY_REQUEST
                 && expected == HandshakeMessage.SERVER_HELLO
                 && cookieExchanges++ < COOKIE_EXCHANGES_MAX) {
             StructReader body = new StructReader(message.body());
             body.number(2);
-            sendHello(body.vector(1).rest());
+            sendHello(body.lastVector(1).rest());
             return;
         }
         switch (expected) {
@@ -86,14 +100,33 @@ final class ClientHandshake extends Handshake {
             throw unsupportedVersion(version);
         }
         serverRandom = body.slice(RANDOM_BYTES).rest();
-        body.vector(1);
+        skipSessionId(body);
         suite = body.number(2);
         if (!SUITES.contains(suite) || body.number(1) != 0) {
-            throw DtlsException.unsupported("the server selected the cipher suite 0x" + Integer.toHexString(suite)
+            throw DtlsException.illegal("the server selected the cipher suite 0x" + Integer.toHexString(suite)
                     + " or compression, but only ECDHE with AES-128-GCM and no compression is supported");
         }
-        requireExtendedMasterSecret(extensions(body));
+        checkExtensions(extensions(body));
         expected = HandshakeMessage.CERTIFICATE;
+    }
+
+    /** Checks that the server has selected only what was offered (RFC 5246 §7.4.1.4, RFC 5764 §4.1.1). */
+    private static void checkExtensions(Map<Integer, StructReader> extensions) throws DtlsException {
+        checkCommonExtensions(extensions);
+        if (!OFFERED_EXTENSIONS.containsAll(extensions.keySet())) {
+            throw new DtlsException(
+                    DtlsException.UNSUPPORTED_EXTENSION,
+                    "dtls-unsupported",
+                    "the server sent an extension that was not offered");
+        }
+        StructReader srtp = extensions.get(USE_SRTP);
+        if (srtp != null) {
+            List<Integer> profiles = srtp.vector(2).numbers(2);
+            if (srtp.lastVector(1).hasMore() || profiles.size() != 1 || !SRTP_PROFILES.containsAll(profiles)) {
+                throw DtlsException.illegal(
+                        "the server selected an SRTP profile or key identifier that was not offered");
+            }
+        }
     }
 
     private void serverCertificate(StructReader body) throws DtlsException {
@@ -108,7 +141,7 @@ final class ClientHandshake extends Handshake {
         int curveType = body.number(1);
         group = body.number(2);
         if (curveType != NAMED_CURVE || !KeyShare.GROUPS.contains(group)) {
-            throw DtlsException.unsupported(
+            throw DtlsException.illegal(
                     "the server selected the group " + group + ", but only X25519 and P-256 are supported");
         }
         serverKeyShare = body.vector(1).rest();
@@ -123,7 +156,9 @@ final class ClientHandshake extends Handshake {
 
     private void certificateRequest(StructReader body) throws DtlsException {
         body.vector(1);
-        if (!body.vector(2).numbers(2).contains(RemoteKey.ECDSA_SHA256)) {
+        List<Integer> schemes = body.vector(2).numbers(2);
+        body.lastVector(2); // The certificate authorities.
+        if (!schemes.contains(RemoteKey.ECDSA_SHA256)) {
             throw DtlsException.unsupported("the server does not accept ECDSA signatures with SHA-256");
         }
         expected = HandshakeMessage.SERVER_HELLO_DONE;

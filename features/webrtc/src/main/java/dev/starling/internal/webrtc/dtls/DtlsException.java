@@ -12,6 +12,8 @@ final class DtlsException extends Exception {
     static final int DECODE_ERROR = 50;
     static final int DECRYPT_ERROR = 51;
     static final int PROTOCOL_VERSION = 70;
+    static final int NO_RENEGOTIATION = 100;
+    static final int UNSUPPORTED_EXTENSION = 110;
 
     final int alert;
     /** The identifier for counters. */
@@ -32,6 +34,11 @@ final class DtlsException extends Exception {
         return new DtlsException(HANDSHAKE_FAILURE, "dtls-unsupported", reason);
     }
 
+    /** Returns the error for a remote peer that has selected something which was not offered, or has sent a forbidden value. */
+    static DtlsException illegal(String reason) {
+        return new DtlsException(ILLEGAL_PARAMETER, "dtls-unsupported", reason);
+    }
+
     /** Returns the name of an alert (RFC 5246 §7.2), or its number if it is a rare one. */
     static String alertName(int alert) {
         return switch (alert) {
@@ -43,6 +50,7 @@ final class DtlsException extends Exception {
             case DECODE_ERROR -> "decode_error";
             case DECRYPT_ERROR -> "decrypt_error";
             case PROTOCOL_VERSION -> "protocol_version";
+            case UNSUPPORTED_EXTENSION -> "unsupported_extension";
             default -> "number " + alert;
         };
     }

@@ -141,6 +141,9 @@ public final class DtlsMachine {
     private void dispatch(int type, byte[] content, boolean encrypted, Env<?> env) {
         if (type == RecordLayer.APPLICATION_DATA && handshake == null) {
             listener.decrypted(content);
+        } else if (type == RecordLayer.HANDSHAKE && handshake == null && startsHandshake(content)) {
+            // WebRTC forbids renegotiation (RFC 8827 §6.5).
+            sendAlert(WARNING, DtlsException.NO_RENEGOTIATION);
         } else if (type == RecordLayer.HANDSHAKE) {
             receiveHandshake(content, encrypted, env);
         } else if (type == RecordLayer.ALERT && content.length == 2) {
@@ -149,6 +152,11 @@ public final class DtlsMachine {
             // ChangeCipherSpec is redundant, because each record names its epoch.
             listener.count("dtls-unexpected-record");
         }
+    }
+
+    private boolean startsHandshake(byte[] content) {
+        return content.length > 0
+                && content[0] == (client ? HandshakeMessage.HELLO_REQUEST : HandshakeMessage.CLIENT_HELLO);
     }
 
     private void receiveHandshake(byte[] content, boolean encrypted, Env<?> env) {

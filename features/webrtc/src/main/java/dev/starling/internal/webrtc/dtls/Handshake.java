@@ -31,6 +31,8 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
     /** The value of {@link #expected} after the last message. */
     static final int DONE = -1;
 
+    private static final int SESSION_ID_BYTES_MAX = 32;
+    private static final int UNCOMPRESSED = 0;
     private static final int MASTER_SECRET_BYTES = 48;
     private static final int VERIFY_DATA_BYTES = 12;
 
@@ -105,10 +107,27 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
         return all;
     }
 
-    static void requireExtendedMasterSecret(Map<Integer, StructReader> extensions) throws DtlsException {
-        if (!extensions.containsKey(EXTENDED_MASTER_SECRET)) {
+    static void skipSessionId(StructReader hello) throws DtlsException {
+        if (hello.vector(1).rest().length > SESSION_ID_BYTES_MAX) {
+            throw DtlsException.malformed("a session id has more than " + SESSION_ID_BYTES_MAX + " bytes");
+        }
+    }
+
+    /** Checks the extensions that have the same rules in both hellos (RFC 7627 §5.2, RFC 5746 §3.4 and §3.6, RFC 8422 §5.1.2). */
+    static void checkCommonExtensions(Map<Integer, StructReader> extensions) throws DtlsException {
+        StructReader extendedMasterSecret = extensions.get(EXTENDED_MASTER_SECRET);
+        if (extendedMasterSecret == null) {
             throw DtlsException.unsupported(
                     "the remote peer does not use the extended master secret (RFC 7627), which is required");
+        }
+        extendedMasterSecret.finish();
+        StructReader renegotiation = extensions.get(RENEGOTIATION_INFO);
+        if (renegotiation != null && renegotiation.lastVector(1).hasMore()) {
+            throw DtlsException.unsupported("the remote peer takes the first handshake for a renegotiation");
+        }
+        StructReader formats = extensions.get(EC_POINT_FORMATS);
+        if (formats != null && !formats.lastVector(1).numbers(1).contains(UNCOMPRESSED)) {
+            throw DtlsException.illegal("the remote peer does not accept uncompressed points");
         }
     }
 
@@ -128,13 +147,15 @@ abstract sealed class Handshake permits ClientHandshake, ServerHandshake {
     }
 
     final void receiveCertificate(StructReader body) throws DtlsException {
-        StructReader chain = body.vector(3);
-        body.finish();
+        StructReader chain = body.lastVector(3);
         if (!chain.hasMore()) {
             throw new DtlsException(
                     DtlsException.HANDSHAKE_FAILURE, "dtls-no-certificate", "the remote peer sent no certificate");
         }
         Bytes leaf = Bytes.wrap(chain.vector(3).rest());
+        while (chain.hasMore()) {
+            chain.vector(3);
+        }
         if (!trusted.isEmpty() && trusted.stream().noneMatch(fingerprint -> fingerprint.matches(leaf))) {
             throw new DtlsException(
                     DtlsException.BAD_CERTIFICATE,

@@ -4,6 +4,7 @@ import dev.starling.internal.libp2p.security.struct.TlsStructWriter;
 
 /** A whole handshake message (RFC 6347 §4.2.2). */
 record HandshakeMessage(int type, int sequence, byte[] body) {
+    static final int HELLO_REQUEST = 0;
     static final int CLIENT_HELLO = 1;
     static final int SERVER_HELLO = 2;
     static final int HELLO_VERIFY_REQUEST = 3;

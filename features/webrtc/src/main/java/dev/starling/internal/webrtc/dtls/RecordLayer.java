@@ -25,6 +25,7 @@ final class RecordLayer {
     private static final int NONCE_BYTES = 8;
     static final int OVERHEAD_BYTES = HEADER_BYTES + NONCE_BYTES + AesGcm.TAG_BYTES;
 
+    private static final int PLAINTEXT_BYTES_MAX = 1 << 14;
     private static final int SALT_BYTES = 4;
     private static final long EPOCH_1 = 1L << 48;
 
@@ -111,13 +112,13 @@ final class RecordLayer {
         return age >= Long.SIZE || (age >= 0 && ((replayWindow >>> age) & 1) != 0);
     }
 
-    /** Returns the plaintext of the record between two offsets, or null if it is not authentic. */
+    /** Returns the plaintext of the record between two offsets, or null if it is invalid or not authentic. */
     byte @Nullable [] open(byte[] datagram, int from, int to) {
         int length = to - from - OVERHEAD_BYTES;
-        if (opener == null || length < 0) {
+        ByteBuffer in = ByteBuffer.wrap(datagram);
+        if (opener == null || length < 0 || length > PLAINTEXT_BYTES_MAX || in.getChar(from + 1) != DTLS_1_2) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.wrap(datagram);
         long sequence = in.getLong(from + EPOCH_AT);
         long nonce = in.getLong(from + HEADER_BYTES);
         byte[] ad = additionalData(sequence, datagram[from], length);

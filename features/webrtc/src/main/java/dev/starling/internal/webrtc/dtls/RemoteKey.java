@@ -44,7 +44,7 @@ record RemoteKey(PublicKey key, int scheme) {
         byte[] signature = in.vector(2).rest();
         in.finish();
         if (used != scheme) {
-            throw DtlsException.unsupported("the remote peer signs with the scheme 0x" + Integer.toHexString(used)
+            throw DtlsException.illegal("the remote peer signs with the scheme 0x" + Integer.toHexString(used)
                     + ", but only ECDSA and RSA PKCS #1 with SHA-256 are supported");
         }
         if (!key.verify(signed, signature)) {

@@ -33,9 +33,7 @@ final class ServerHandshake extends Handshake {
                 expected = HandshakeMessage.CLIENT_KEY_EXCHANGE;
             }
             case HandshakeMessage.CLIENT_KEY_EXCHANGE -> {
-                StructReader body = accept(message);
-                byte[] remoteShare = body.vector(1).rest();
-                body.finish();
+                byte[] remoteShare = accept(message).lastVector(1).rest();
                 deriveKeys(Objects.requireNonNull(share).agree(remoteShare), false);
                 expected = HandshakeMessage.CERTIFICATE_VERIFY;
             }
@@ -54,7 +52,7 @@ final class ServerHandshake extends Handshake {
     private void clientHello(StructReader body, RandomGenerator random) throws DtlsException {
         int version = body.number(2);
         clientRandom = body.slice(RANDOM_BYTES).rest();
-        body.vector(1); // The session id.
+        skipSessionId(body);
         body.vector(1); // The cookie.
         List<Integer> suites = body.vector(2).numbers(2);
         List<Integer> compressions = body.vector(1).numbers(1);
@@ -74,7 +72,7 @@ final class ServerHandshake extends Handshake {
             throw DtlsException.unsupported("the client does not offer TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
                     + " without compression, which is the only supported cipher suite");
         }
-        requireExtendedMasterSecret(offered);
+        checkCommonExtensions(offered);
         if (!codes(offered.get(SIGNATURE_ALGORITHMS)).contains(RemoteKey.ECDSA_SHA256)) {
             throw DtlsException.unsupported("the client does not accept ECDSA signatures with SHA-256");
         }

@@ -33,6 +33,13 @@ final class StructReader extends StructCursor<DtlsException> {
         return slice(number(lengthBytes));
     }
 
+    /** Reads a vector after which nothing may follow. */
+    StructReader lastVector(int lengthBytes) throws DtlsException {
+        StructReader content = vector(lengthBytes);
+        finish();
+        return content;
+    }
+
     /** Reads all remaining bytes as numbers of the given size. */
     List<Integer> numbers(int bytes) throws DtlsException {
         List<Integer> all = new ArrayList<>();

@@ -54,6 +54,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     private TlsHandshake.@Nullable Role role;
     private @Nullable Secured secured;
     private Stage stage = Stage.NEW;
+    private boolean hasSentHello;
     private boolean endedAbove;
     private int handshakeBytes;
     private int recordsWithoutData;
@@ -71,6 +72,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     private final class Wire implements TlsHandshake.Wire {
         @Override
         public void send(byte[] message) {
+            hasSentHello = true;
             writer.message(message);
         }
 
@@ -155,7 +157,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
                         "received more than " + setup.limits().handshakeBytesMax()
                                 + " bytes before the handshake was complete");
             }
-            if (reader.isCompatibilityRecord()) {
+            // The record is tolerated only after the first ClientHello, which a server answers at once (RFC 8446 §5).
+            if (hasSentHello && reader.isCompatibilityRecord()) {
                 return;
             }
         }

@@ -22,6 +22,10 @@ import java.util.random.RandomGenerator;
 final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
     final TlsRecordWriter outlet = new TlsRecordWriter(Long.MAX_VALUE);
     boolean complete;
+
+    /** The description of the last alert from the other side, or -1. */
+    int alert = -1;
+
     private final UnaryOperator<byte[]> tamper;
     private final TlsRecordReader inlet = new TlsRecordReader(100_000);
     private final TlsHandshake.Role side;
@@ -57,7 +61,11 @@ final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
         try {
             ByteBuffer data = ByteBuffer.wrap(bytes.toArray());
             while (inlet.next(data)) {
-                if (inlet.open(true) == TlsRecordWriter.HANDSHAKE && !complete) {
+                int type = inlet.open(true);
+                if (type == TlsRecordWriter.ALERT) {
+                    ByteBuffer content = inlet.plaintext();
+                    alert = content.get(content.position() + 1);
+                } else if (type == TlsRecordWriter.HANDSHAKE && !complete) {
                     for (byte[] message = inlet.message(); message != null; message = inlet.message()) {
                         side.message(message, this);
                     }

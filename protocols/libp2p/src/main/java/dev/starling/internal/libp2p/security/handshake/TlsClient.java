@@ -70,17 +70,7 @@ public final class TlsClient implements TlsHandshake.Role {
             throw new IllegalStateException("received a ServerHello before the ClientHello was sent");
         }
         if (hello.retry()) {
-            if (retried) {
-                throw TlsException.unexpected("received a second HelloRetryRequest");
-            }
-            if (hello.group() == offered.group || !TlsKeyShare.GROUPS.contains(hello.group())) {
-                throw TlsException.illegal(
-                        "the HelloRetryRequest selects the invalid group 0x" + Integer.toHexString(hello.group()));
-            }
-            retried = true;
-            common.replaceFirstHello();
-            common.received(message);
-            hello(TlsKeyShare.generate(hello.group(), env), hello.cookie());
+            retry(message, hello, offered, env);
             return;
         }
         if (hello.group() != offered.group) {
@@ -94,6 +84,26 @@ public final class TlsClient implements TlsHandshake.Role {
         common.wire.setReadSecret(common.secrets().serverHandshake);
         common.wire.setWriteSecret(common.secrets().clientHandshake);
         stage = Stage.ENCRYPTED_EXTENSIONS;
+    }
+
+    /** Answers a HelloRetryRequest, which must ask for another key share or carry a cookie (RFC 8446 §4.1.4). */
+    private void retry(byte[] message, TlsHello.ServerHello request, TlsKeyShare offered, Env<?> env)
+            throws TlsException {
+        if (retried) {
+            throw TlsException.unexpected("received a second HelloRetryRequest");
+        }
+        boolean keepsShare = request.group() == TlsHello.NO_GROUP;
+        if (keepsShare && request.cookie() == null) {
+            throw TlsException.illegal("the HelloRetryRequest asks for no change");
+        }
+        if (!keepsShare && (request.group() == offered.group || !TlsKeyShare.GROUPS.contains(request.group()))) {
+            throw TlsException.illegal(
+                    "the HelloRetryRequest selects the invalid group 0x" + Integer.toHexString(request.group()));
+        }
+        retried = true;
+        common.replaceFirstHello();
+        common.received(message);
+        hello(keepsShare ? offered : TlsKeyShare.generate(request.group(), env), request.cookie());
     }
 
     private void encryptedExtensions(byte[] message) throws TlsException {
@@ -114,9 +124,7 @@ public final class TlsClient implements TlsHandshake.Role {
         }
         common.readQuicExtension(extensions, protocol);
         extensions.remove(TlsHello.SUPPORTED_GROUPS); // This is only a hint for later connections.
-        if (!extensions.isEmpty()) {
-            throw TlsHello.unsupported(extensions.firstKey());
-        }
+        TlsHello.requireNone(extensions);
         common.received(message);
         stage = Stage.CERTIFICATE_REQUEST;
     }
@@ -133,8 +141,10 @@ public final class TlsClient implements TlsHandshake.Role {
         if (in.opaque(1, 0).length != 0) {
             throw TlsException.illegal("the CertificateRequest has a non-empty context");
         }
-        byte[] schemes = in.extensions().get(TlsHello.SIGNATURE_ALGORITHMS);
+        SortedMap<Integer, byte[]> extensions = in.extensions();
         in.finish();
+        byte[] schemes = extensions.remove(TlsHello.SIGNATURE_ALGORITHMS);
+        TlsHello.requireUnrecognized(extensions);
         if (schemes == null) {
             throw new TlsException(
                     TlsAlert.MISSING_EXTENSION,

@@ -237,16 +237,14 @@ public final class TlsHandshake {
         TlsStructReader list = in.vector(3, 0);
         in.finish();
         if (!list.hasMore()) {
+            // Only a client may decline to send one (§4.4.2.4).
             throw new TlsException(
-                    TlsAlert.CERTIFICATE_REQUIRED, "no-certificate", "the remote peer sent no certificate");
+                    setup.initiator() ? TlsAlert.DECODE_ERROR : TlsAlert.CERTIFICATE_REQUIRED,
+                    "no-certificate",
+                    "the remote peer sent no certificate");
         }
         Bytes der = Bytes.wrap(list.opaque(3, 1));
-        if (!list.extensions().isEmpty()) {
-            throw new TlsException(
-                    TlsAlert.UNSUPPORTED_EXTENSION,
-                    "unsupported-extension",
-                    "the certificate entry has an extension that was not requested");
-        }
+        TlsHello.requireNone(list.extensions());
         if (list.hasMore()) {
             throw new TlsException(
                     TlsAlert.BAD_CERTIFICATE, "certificate-chain", "the remote peer sent more than one certificate");
@@ -260,10 +258,7 @@ public final class TlsHandshake {
         try {
             certificate = setup.verifier().certificate(der, epochMs);
         } catch (CertificateRefused refused) {
-            TlsAlert alert = CloseCode.CERTIFICATE_EXPIRED.is(refused.code())
-                    ? TlsAlert.CERTIFICATE_EXPIRED
-                    : TlsAlert.BAD_CERTIFICATE;
-            throw new TlsException(alert, refused.code(), String.valueOf(refused.getMessage()));
+            throw new TlsException(alertFor(refused), refused.code(), String.valueOf(refused.getMessage()));
         }
         PeerId id = certificate.hostKey().peerId();
         if (setup.expected().isPresent() && !setup.expected().get().equals(id)) {
@@ -274,6 +269,15 @@ public final class TlsHandshake {
         }
         remote = certificate;
         remoteId = id;
+    }
+
+    private static TlsAlert alertFor(CertificateRefused refused) {
+        if (CloseCode.CERTIFICATE_EXPIRED.is(refused.code()) || CloseCode.CERTIFICATE_EARLY.is(refused.code())) {
+            return TlsAlert.CERTIFICATE_EXPIRED;
+        }
+        return refused.code().equals(CertificateRefused.UNSUPPORTED_KEY)
+                ? TlsAlert.UNSUPPORTED_CERTIFICATE
+                : TlsAlert.BAD_CERTIFICATE;
     }
 
     /** Handles the remote CertificateVerify, which proves that the certificate's key has signed this handshake. */

@@ -7,6 +7,7 @@ import dev.starling.internal.libp2p.security.struct.TlsStructWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -25,11 +26,18 @@ public final class TlsHello {
     public static final int KEY_SHARE = 51;
 
     static final int RANDOM_BYTES = 32;
+    static final int NO_GROUP = -1;
 
     /** The random value that marks a ServerHello as a HelloRetryRequest: the SHA-256 hash of that name. */
     public static final byte[] RETRY_RANDOM = Bytes.fromHex(
                     "cf21ad74e59a6111be1d8c021e65b891c2a211167abb8c5e079e09e2c8a8339c")
             .toArray();
+
+    private static final int SSL_3 = 0x0300;
+
+    /** The extensions that Starling implements. Each is allowed only in certain messages (§4.2). */
+    private static final Set<Integer> RECOGNIZED =
+            Set.of(SUPPORTED_GROUPS, SIGNATURE_ALGORITHMS, ALPN, SUPPORTED_VERSIONS, COOKIE, KEY_SHARE);
 
     private static final int SESSION_ID_BYTES_MAX = 32;
     private static final int NAMES_MAX = 100;
@@ -131,7 +139,7 @@ public final class TlsHello {
         /** Decodes a ClientHello, and checks its version, compression and cipher suites. */
         static ClientHello read(byte[] message, List<CipherSuite> suites) throws TlsException {
             TlsStructReader in = TlsStructReader.body(message);
-            in.number(2);
+            readLegacyVersion(in);
             in.bytes(RANDOM_BYTES);
             byte[] sessionId = readSessionId(in);
             CipherSuite suite = commonSuite(suites, in.numbers(2));
@@ -139,7 +147,7 @@ public final class TlsHello {
             SortedMap<Integer, byte[]> extensions = in.hasMore() ? in.extensions() : new TreeMap<>();
             in.finish();
             byte[] versions = extensions.get(SUPPORTED_VERSIONS);
-            if (versions == null || !TlsStructReader.of(versions).listHas(1, TLS_1_3)) {
+            if (versions == null || !TlsStructReader.listHas(versions, 1, TLS_1_3)) {
                 throw new TlsException(TlsAlert.PROTOCOL_VERSION, "tls-version", "the client does not offer TLS 1.3");
             }
             if (compressions.length != 1 || compressions[0] != 0) {
@@ -160,7 +168,7 @@ public final class TlsHello {
         }
 
         boolean hasGroup(int group) throws TlsException {
-            return TlsStructReader.of(required(SUPPORTED_GROUPS)).listHas(2, group);
+            return TlsStructReader.listHas(required(SUPPORTED_GROUPS), 2, group);
         }
 
         /** Returns the client's key share for the group, or null. */
@@ -182,43 +190,81 @@ public final class TlsHello {
         }
     }
 
-    /** A decoded ServerHello with its key share, or a HelloRetryRequest with only the requested group. */
+    /** A decoded ServerHello with its key share, or a HelloRetryRequest with the requested group or {@link #NO_GROUP}. */
     record ServerHello(boolean retry, CipherSuite suite, int group, byte[] keyExchange, byte @Nullable [] cookie) {
         static ServerHello read(byte[] message, List<CipherSuite> suites) throws TlsException {
             TlsStructReader in = TlsStructReader.body(message);
-            in.number(2);
+            readLegacyVersion(in);
             boolean retry = Arrays.equals(in.bytes(RANDOM_BYTES), RETRY_RANDOM);
             byte[] sessionId = readSessionId(in);
             CipherSuite suite = commonSuite(suites, in.number(2));
             int compression = in.number(1);
             SortedMap<Integer, byte[]> extensions = in.hasMore() ? in.extensions() : new TreeMap<>();
             in.finish();
-            byte[] version = extensions.remove(SUPPORTED_VERSIONS);
-            if (version == null || TlsStructReader.of(version).number(2) != TLS_1_3 || version.length != 2) {
-                throw new TlsException(TlsAlert.PROTOCOL_VERSION, "tls-version", "the server did not select TLS 1.3");
-            }
+            requireTls13(extensions.remove(SUPPORTED_VERSIONS));
             if (sessionId.length != 0 || suite == null || compression != 0) {
                 throw TlsException.illegal(
                         "the server selected a session id, cipher suite or compression method that was not offered");
             }
-            TlsStructReader share = TlsStructReader.of(required(extensions, KEY_SHARE));
-            extensions.remove(KEY_SHARE);
-            int group = share.number(2);
-            byte[] keyExchange = retry ? TlsKeySchedule.NO_CONTEXT : share.opaque(2, 1);
-            share.finish();
             byte[] cookie = retry ? extensions.remove(COOKIE) : null;
-            if (!extensions.isEmpty()) {
-                throw unsupported(extensions.firstKey());
+            if (cookie != null) {
+                TlsStructReader content = TlsStructReader.of(cookie);
+                content.opaque(2, 1);
+                content.finish();
             }
+            int group = NO_GROUP;
+            byte[] keyExchange = {};
+            if (!retry || extensions.containsKey(KEY_SHARE)) {
+                TlsStructReader share = TlsStructReader.of(required(extensions, KEY_SHARE));
+                extensions.remove(KEY_SHARE);
+                group = share.number(2);
+                keyExchange = retry ? keyExchange : share.opaque(2, 1);
+                share.finish();
+            }
+            requireNone(extensions);
             return new ServerHello(retry, suite, group, keyExchange, cookie);
+        }
+
+        private static void requireTls13(byte @Nullable [] supportedVersions) throws TlsException {
+            String reason = "the server did not select TLS 1.3";
+            if (supportedVersions == null) {
+                throw new TlsException(TlsAlert.PROTOCOL_VERSION, "tls-version", reason);
+            }
+            TlsStructReader in = TlsStructReader.of(supportedVersions);
+            int selected = in.number(2);
+            in.finish();
+            if (selected != TLS_1_3) {
+                throw new TlsException(TlsAlert.ILLEGAL_PARAMETER, "tls-version", reason);
+            }
         }
     }
 
-    static TlsException unsupported(int extension) {
-        return new TlsException(
-                TlsAlert.UNSUPPORTED_EXTENSION,
-                "unsupported-extension",
-                "the server sent extension " + extension + ", which was not offered");
+    /** Rejects the extensions of a response that remain after the requested ones have been removed (§4.2). */
+    static void requireNone(SortedMap<Integer, byte[]> extensions) throws TlsException {
+        requireUnrecognized(extensions);
+        if (!extensions.isEmpty()) {
+            throw new TlsException(
+                    TlsAlert.UNSUPPORTED_EXTENSION,
+                    "unsupported-extension",
+                    "the remote peer sent extension " + extensions.firstKey() + ", which was not requested");
+        }
+    }
+
+    /** Rejects an extension that belongs in another message (§4.2). The allowed ones must have been removed. */
+    static void requireUnrecognized(SortedMap<Integer, byte[]> extensions) throws TlsException {
+        for (int type : extensions.keySet()) {
+            if (RECOGNIZED.contains(type)) {
+                throw TlsException.illegal("extension " + type + " is not allowed in this message");
+            }
+        }
+    }
+
+    /** Reads a field that has no meaning in TLS 1.3, except that it must not name SSL (appendix D.5). */
+    private static void readLegacyVersion(TlsStructReader in) throws TlsException {
+        if (in.number(2) <= SSL_3) {
+            throw new TlsException(
+                    TlsAlert.PROTOCOL_VERSION, "tls-version", "the remote peer uses SSL instead of TLS 1.3");
+        }
     }
 
     private static byte[] readSessionId(TlsStructReader in) throws TlsException {

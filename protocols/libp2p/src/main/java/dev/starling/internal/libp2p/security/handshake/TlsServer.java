@@ -1,5 +1,7 @@
 package dev.starling.internal.libp2p.security.handshake;
 
+import static dev.starling.internal.libp2p.security.handshake.TlsHello.NO_GROUP;
+
 import dev.starling.core.Env;
 import dev.starling.internal.libp2p.security.struct.TlsStructWriter;
 import java.util.List;
@@ -14,8 +16,6 @@ public final class TlsServer implements TlsHandshake.Role {
         FINISHED,
         DONE
     }
-
-    private static final int NO_GROUP = -1;
 
     private final TlsHandshake common;
     private Stage stage = Stage.CLIENT_HELLO;
@@ -59,6 +59,10 @@ public final class TlsServer implements TlsHandshake.Role {
         common.received(message);
         for (int group : TlsKeyShare.GROUPS) {
             byte[] clientKey = hello.share(group);
+            if (clientKey != null && !hello.hasGroup(group)) {
+                throw TlsException.illegal("the client sent a key share for group 0x" + Integer.toHexString(group)
+                        + ", which it does not offer");
+            }
             if (clientKey != null && (wantedGroup == NO_GROUP || wantedGroup == group)) {
                 sendServerFlight(hello, group, clientKey, env);
                 return;

@@ -49,13 +49,14 @@ public final class TlsStructReader extends StructCursor<TlsException> {
         return vector(lengthBytes, min).rest();
     }
 
-    /** Reads a vector of 16-bit numbers, and returns whether it contains {@code wanted}. */
-    boolean listHas(int lengthBytes, int wanted) throws TlsException {
-        TlsStructReader list = vector(lengthBytes, 2);
+    /** Returns whether an extension that consists of one vector of 16-bit numbers contains {@code wanted}. */
+    static boolean listHas(byte[] extension, int lengthBytes, int wanted) throws TlsException {
+        TlsStructReader in = of(extension);
         boolean found = false;
-        while (list.hasMore()) {
-            found |= list.number(2) == wanted;
+        for (int number : in.numbers(lengthBytes)) {
+            found |= number == wanted;
         }
+        in.finish();
         return found;
     }
 
