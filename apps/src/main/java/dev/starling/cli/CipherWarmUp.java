@@ -1,8 +1,8 @@
 package dev.starling.cli;
 
 import dev.starling.internal.core.crypto.AesGcm;
+import dev.starling.internal.core.crypto.AesWarmUp;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.core.crypto.startup.AesWarmUp;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,7 +1,7 @@
 package dev.starling.cli.frame;
 
 import dev.starling.identity.CurveProvider;
-import dev.starling.internal.core.crypto.startup.PieceDigests;
+import dev.starling.internal.core.crypto.PieceDigests;
 import java.security.Provider;
 import java.util.function.Consumer;
 import org.conscrypt.Conscrypt;

@@ -1,6 +1,5 @@
 package dev.starling.internal.core.crypto;
 
-import dev.starling.internal.core.crypto.startup.AesWarmUp;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import javax.crypto.Cipher;

@@ -1,7 +1,6 @@
 package dev.starling.internal.core.crypto;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.core.crypto.startup.PieceDigests;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import org.bouncycastle.crypto.digests.Blake2bDigest;

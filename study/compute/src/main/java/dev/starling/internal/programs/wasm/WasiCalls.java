@@ -7,10 +7,10 @@ import com.dylibso.chicory.runtime.Memory;
 import com.dylibso.chicory.wasm.WasmModule;
 import com.dylibso.chicory.wasm.types.FunctionImport;
 import com.dylibso.chicory.wasm.types.FunctionType;
-import dev.starling.internal.core.crypto.JdkCrypto;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -249,18 +249,22 @@ final class WasiCalls {
 
     private int random(Instance instance, Memory memory, int to, int length) {
         consumeFuel(instance, Integer.toUnsignedLong(length));
-        MessageDigest sha256 = JdkCrypto.digest("SHA-256");
-        if (seed == null) {
-            seed = sha256.digest(input);
+        try {
+            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+            if (seed == null) {
+                seed = sha256.digest(input);
+            }
+            for (int at = 0; at < length; ) {
+                sha256.update(seed);
+                sha256.update(Long.toString(drawn++).getBytes(StandardCharsets.US_ASCII));
+                byte[] some = sha256.digest();
+                int count = Math.min(some.length, length - at);
+                memory.write(to + at, some, 0, count);
+                at += count;
+            }
+            return DONE;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("each JVM has SHA-256", e);
         }
-        for (int at = 0; at < length; ) {
-            sha256.update(seed);
-            sha256.update(Long.toString(drawn++).getBytes(StandardCharsets.US_ASCII));
-            byte[] some = sha256.digest();
-            int count = Math.min(some.length, length - at);
-            memory.write(to + at, some, 0, count);
-            at += count;
-        }
-        return DONE;
     }
 }

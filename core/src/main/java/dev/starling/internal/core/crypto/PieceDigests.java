@@ -1,6 +1,5 @@
-package dev.starling.internal.core.crypto.startup;
+package dev.starling.internal.core.crypto;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;

@@ -1,4 +1,4 @@
-package dev.starling.internal.core.crypto.startup;
+package dev.starling.internal.core.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
-package dev.starling.internal.core.crypto.startup;
+package dev.starling.internal.core.crypto;
 
-import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.internal.core.crypto.simulation.SimulationScope;
 import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
