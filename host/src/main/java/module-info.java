@@ -29,6 +29,11 @@ module dev.starling.host {
             dev.starling.seed;
     exports dev.starling.internal.host.counters to
             dev.starling.micrometer;
+    exports dev.starling.internal.host.driver to
+            dev.starling.ipfs,
+            dev.starling.programs,
+            dev.starling.simulator,
+            dev.starling.transfer;
     exports dev.starling.internal.host.errno to
             dev.starling.http,
             dev.starling.sockets,

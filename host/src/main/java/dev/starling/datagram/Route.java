@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.DatagramFrames;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.liveness.Claim;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.spi.InternalHost;

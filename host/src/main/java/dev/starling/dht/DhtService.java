@@ -10,7 +10,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.ProblemLog;

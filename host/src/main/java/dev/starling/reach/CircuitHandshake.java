@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
-import dev.starling.internal.host.protocol.CircuitQuota;
+import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.internal.libp2p.relay.RelayMessage;
 import dev.starling.internal.libp2p.relay.RelayTalk;
 import java.util.function.Consumer;

@@ -12,7 +12,7 @@ import dev.starling.internal.host.libp2p.StreamExceptions;
 import dev.starling.internal.host.libp2p.stream.ApplicationStream;
 import dev.starling.internal.host.libp2p.stream.InFlightWrites;
 import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
-import dev.starling.internal.host.protocol.CircuitQuota;
+import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.resume.CloseReason;
 import dev.starling.internal.libp2p.resume.ResumeFrame;

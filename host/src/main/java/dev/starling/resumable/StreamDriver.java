@@ -6,7 +6,7 @@ import dev.starling.core.Env;
 import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.libp2p.StreamExceptions;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.libp2p.resume.CloseReason;
 import dev.starling.internal.libp2p.resume.ResumeCodec;
 import dev.starling.internal.libp2p.resume.ResumeFrame;

@@ -7,7 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.SignedEnvelope;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.serving.Succession;

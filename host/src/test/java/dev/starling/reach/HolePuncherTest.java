@@ -9,7 +9,7 @@ import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.dcutr.HolePunchPlan;
 import dev.starling.internal.libp2p.dcutr.HolePunchStream;

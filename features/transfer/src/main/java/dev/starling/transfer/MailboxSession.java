@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import dev.starling.core.Env;
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;

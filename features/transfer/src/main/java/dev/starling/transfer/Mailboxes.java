@@ -8,7 +8,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.text.SettingHint;
-import dev.starling.internal.host.link.MachineDriver;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.serving.BandwidthLimiter;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.host.transport.TransportConnection;

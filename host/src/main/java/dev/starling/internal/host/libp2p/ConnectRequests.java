@@ -11,7 +11,7 @@ import dev.starling.internal.host.connect.ConnectMachine;
 import dev.starling.internal.host.connect.ConnectOutput;
 import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.host.connect.ConnectRequest.Option;
-import dev.starling.internal.host.link.MachineDriver;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
 import dev.starling.internal.libp2p.swarm.SwarmOutput;
 import dev.starling.libp2p.PeerBook;

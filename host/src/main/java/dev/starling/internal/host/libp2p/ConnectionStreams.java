@@ -10,7 +10,7 @@ import dev.starling.internal.host.libp2p.resources.HostLimits;
 import dev.starling.internal.host.libp2p.resources.StreamMemory;
 import dev.starling.internal.host.libp2p.resources.StreamResources;
 import dev.starling.internal.host.libp2p.resources.UsageReporter;
-import dev.starling.internal.host.link.LazyQueue;
+import dev.starling.internal.host.driver.LazyQueue;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.libp2p.resources.Refusal;
 import dev.starling.internal.libp2p.resources.Reserved;

@@ -15,7 +15,7 @@ import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.libp2p.stream.ApplicationStream;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.link.TxtRecords;

@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.transport.TransportConnection;
 import dev.starling.internal.libp2p.resources.ConnectionScope;
 import dev.starling.peer.PeerException;

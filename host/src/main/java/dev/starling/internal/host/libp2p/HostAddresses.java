@@ -2,7 +2,7 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.DeadlineTimer;
+import dev.starling.internal.host.driver.DeadlineTimer;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkAcceptor;

@@ -2,7 +2,7 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.protocol.CircuitQuota;
+import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput.WasReset;
 import dev.starling.internal.libp2p.yamux.ErrorCodes;
 import dev.starling.peer.PeerException;

@@ -1,5 +1,6 @@
 package dev.starling.internal.host.link;
 
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;

@@ -3,7 +3,7 @@ package dev.starling.internal.host.liveness;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.liveness.Claim.Urgency;
 import dev.starling.internal.host.liveness.KnownRoutes.Relay;
 import dev.starling.internal.host.serving.StarlingPeers;

@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.transport.ConnectionAcceptor;

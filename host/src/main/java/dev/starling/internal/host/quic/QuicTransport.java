@@ -6,7 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ReceiveWindow;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
@@ -135,10 +135,8 @@ public final class QuicTransport implements ConnectionTransport {
                     dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
                 case DialMode.FromPort(int port) ->
                     dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
-                default ->
-                    find(to, true)
-                            .orElseGet(() -> dialOnly(to))
-                            .dial(to.endpoint(), credentials.client(), attempt, connected);
+                case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED, DialMode.Kind.FROM_LISTEN_PORT -> usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+                case DialMode.FromAddress unused -> usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
             }
         });
     }
@@ -148,6 +146,10 @@ public final class QuicTransport implements ConnectionTransport {
             QuicSocket socket, QuicAddress to, HandshakeSetup setup, Attempt attempt, ConnectionAcceptor connected) {
         socket.dial(to.endpoint(), setup, attempt, connected);
         socket.retire();
+    }
+
+    private QuicSocket usualFor(QuicAddress to) {
+        return find(to, true).orElseGet(() -> dialOnly(to));
     }
 
     private QuicSocket listenerFor(QuicAddress to) {

@@ -3,7 +3,7 @@ package dev.starling.internal.host.runner;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.Link;

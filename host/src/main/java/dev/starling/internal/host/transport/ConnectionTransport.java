@@ -1,7 +1,6 @@
 package dev.starling.internal.host.transport;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.DialMode;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.Transport;

@@ -1,8 +1,6 @@
 package dev.starling.internal.host.transport;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.protocol.CircuitLink;
-import dev.starling.internal.host.protocol.CircuitQuota;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionMachine;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;

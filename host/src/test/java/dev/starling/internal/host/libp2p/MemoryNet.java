@@ -8,7 +8,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;

@@ -1,7 +1,7 @@
 package dev.starling.programs.jobs;
 
 import dev.starling.core.Machine;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;

@@ -3,7 +3,7 @@ package dev.starling.filesharing.transfer;
 import dev.starling.core.Env;
 import dev.starling.filesharing.gnutella.transfer.TransferInput;
 import dev.starling.filesharing.gnutella.transfer.TransferOutput;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import dev.starling.filesharing.gnutella.transfer.TransferInput;
 import dev.starling.filesharing.gnutella.transfer.TransferOutput;
 import dev.starling.filesharing.gnutella.transfer.UploadMachine;
 import dev.starling.filesharing.napster.NapsterUpload;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;

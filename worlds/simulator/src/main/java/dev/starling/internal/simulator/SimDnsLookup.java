@@ -2,7 +2,7 @@ package dev.starling.internal.simulator;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.libp2p.discovery.DnsaddrConfig;

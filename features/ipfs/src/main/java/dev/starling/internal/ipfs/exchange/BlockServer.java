@@ -4,7 +4,7 @@ import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.link.MachineDriver;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;

@@ -6,7 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.listen.PathChoice;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.host.spi.InternalConnection;

@@ -7,7 +7,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.Uninterrupted;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;

@@ -86,11 +86,10 @@ final class NoiseAuthentication {
             case ConnectionInput.Begin() -> feed(new LayerInput.Begin(), env);
             case ConnectionInput.Poll() -> readFrames(env);
             case ConnectionInput.Tick() -> feed(new LayerInput.Tick(), env);
-            default -> {
-                return false;
-            }
+            case ConnectionInput.OfByteStream unused -> throw new IllegalArgumentException("WebRTC has no byte stream for " + input);
+            case ConnectionInput.Request unused -> {}
         }
-        return true;
+        return !(input instanceof ConnectionInput.Request);
     }
 
     private void readFrames(Env<?> env) {

@@ -62,13 +62,19 @@ public final class ConnectionMachine implements Machine<ConnectionInput, Connect
             case ConnectionInput.Begin() -> upgrade.begin(env);
             case ConnectionInput.FromBelow(ByteBuffer data) -> upgrade.fromBelow(new LayerInput.FromBelow(data), env);
             case ConnectionInput.EndBelow() -> upgrade.fromBelow(new LayerInput.EndBelow(), env);
-            case ConnectionInput.Room(int bytes)
-            when yamux == null -> earlyRoom = (int) Math.min(Integer.MAX_VALUE, (long) earlyRoom + bytes);
+            case ConnectionInput.Room(int bytes) -> {
+                if (yamux == null) {
+                    earlyRoom = (int) Math.min(Integer.MAX_VALUE, (long) earlyRoom + bytes);
+                } else {
+                    multiplexed.handle(input, secured(env));
+                }
+            }
+            case ConnectionInput.Poll() -> {}
             case ConnectionInput.Tick() -> {
                 upgrade.tick(env);
                 multiplexed.handle(input, secured(env));
             }
-            default -> multiplexed.handle(input, secured(env));
+            case ConnectionInput.Request request -> multiplexed.handle(request, secured(env));
         }
     }
 

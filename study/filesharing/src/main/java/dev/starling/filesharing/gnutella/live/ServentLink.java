@@ -8,7 +8,7 @@ import dev.starling.filesharing.gnutella.GnutellaMessage;
 import dev.starling.filesharing.gnutella.handshake.Agreed;
 import dev.starling.filesharing.gnutella.handshake.DeflatedMessages;
 import dev.starling.filesharing.gnutella.handshake.HandshakeMachine;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkLoop;

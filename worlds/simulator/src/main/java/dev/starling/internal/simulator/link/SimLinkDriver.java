@@ -7,7 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;
@@ -279,7 +279,8 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
             case DialMode.Kind.FROM_LISTEN_PORT, DialMode.Kind.ACCEPT_HOLE_PUNCH -> to.webSocket() ? 0 : ownPort(to);
             case DialMode.Kind.FROM_ANY_PORT, DialMode.Kind.ANONYMOUS -> 0;
             case DialMode.FromPort(int port) -> port;
-            default -> portTowards(to);
+            case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED -> portTowards(to);
+            case DialMode.FromAddress unused -> portTowards(to);
         };
     }
 

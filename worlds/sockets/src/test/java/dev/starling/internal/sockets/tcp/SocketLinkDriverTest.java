@@ -7,7 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.DetachableLink;
 import dev.starling.internal.host.link.DetachedLink;
-import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.http.address.HostAddresses;
 import dev.starling.internal.sockets.loop.NettyTransport;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.link;
+package dev.starling.internal.host.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.protocol;
+package dev.starling.internal.host.transport;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.protocol.Link;

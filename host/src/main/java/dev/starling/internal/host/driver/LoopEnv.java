@@ -1,4 +1,4 @@
-package dev.starling.internal.host.link;
+package dev.starling.internal.host.driver;
 
 import dev.starling.core.Env;
 import dev.starling.core.Span;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.link;
+package dev.starling.internal.host.libp2p;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A link decorator that delays inbound bytes to simulate latency. Delayed bytes are always delivered before the link's
  * close event. It buffers as much as the remote side sends within the delay.
  */
-@SuppressWarnings("exports") // Only the host uses this class.
-public final class DelayedLink implements Link, LinkHandler {
+final class DelayedLink implements Link, LinkHandler {
     /** @param bytes the data, or null for the end of the stream */
     private record DelayedChunk(long atNs, @Nullable ByteBuffer bytes) {}
 
@@ -35,7 +34,7 @@ public final class DelayedLink implements Link, LinkHandler {
     }
 
     /** Returns an acceptor that passes each inbound link to {@code acceptor} with the delay. */
-    public static LinkAcceptor accepting(LinkAcceptor acceptor, PathDelay delay) {
+    static LinkAcceptor accepting(LinkAcceptor acceptor, PathDelay delay) {
         return link -> {
             DelayedLink delayed = new DelayedLink(link, delay);
             delayed.handler = acceptor.accepted(delayed);
@@ -44,7 +43,7 @@ public final class DelayedLink implements Link, LinkHandler {
     }
 
     /** Like {@link #accepting}, for dialed links, whose local ports the delay learns. */
-    public static LinkAcceptor dialing(LinkAcceptor acceptor, PathDelay delay) {
+    static LinkAcceptor dialing(LinkAcceptor acceptor, PathDelay delay) {
         return link -> {
             link.localAddress().endpoint().ifPresent(delay::began);
             return accepting(acceptor, delay).accepted(link);

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.link;
+package dev.starling.internal.host.driver;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.protocol;
+package dev.starling.internal.host.transport;
 
 import static dev.starling.internal.core.util.Millis.MINUTE_MS;
 import static dev.starling.internal.core.util.Millis.SECOND_MS;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.link;
+package dev.starling.internal.host.transport;
 
 import dev.starling.core.IpAddress;
 
