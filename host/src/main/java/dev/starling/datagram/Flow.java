@@ -2,8 +2,8 @@ package dev.starling.datagram;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.libp2p.datagram.DatagramDrop;
 import dev.starling.internal.libp2p.datagram.FlowCodec;
 import dev.starling.internal.libp2p.datagram.FlowMachine;

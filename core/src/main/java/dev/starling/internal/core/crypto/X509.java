@@ -130,7 +130,7 @@ public final class X509 {
 
     private static ASN1Encodable time(LocalDateTime time) {
         boolean utc = time.getYear() >= UTC_YEAR_MIN && time.getYear() < UTC_YEAR_MIN + 100;
-        long digits = 10_000 + time.getYear(); // The leading 1 keeps any zeros after it.
+        long digits = 10_000L + time.getYear(); // The leading 1 keeps any zeros after it.
         for (int field : new int[] {
             time.getMonthValue(), time.getDayOfMonth(), time.getHour(), time.getMinute(), time.getSecond()
         }) {

@@ -1,6 +1,7 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.internal.core.util.CloseCode;
+import dev.starling.internal.host.driver.LazyQueue;
 import dev.starling.internal.host.faults.SimulatedLoop;
 import dev.starling.internal.host.faults.StreamFaultFilter;
 import dev.starling.internal.host.flow.HeapBudgets;
@@ -10,7 +11,6 @@ import dev.starling.internal.host.libp2p.resources.HostLimits;
 import dev.starling.internal.host.libp2p.resources.StreamMemory;
 import dev.starling.internal.host.libp2p.resources.StreamResources;
 import dev.starling.internal.host.libp2p.resources.UsageReporter;
-import dev.starling.internal.host.driver.LazyQueue;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.libp2p.resources.Refusal;
 import dev.starling.internal.libp2p.resources.Reserved;

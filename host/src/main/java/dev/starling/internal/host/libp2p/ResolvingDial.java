@@ -1,8 +1,8 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.link.Resolving;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;

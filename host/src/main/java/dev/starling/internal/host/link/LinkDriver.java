@@ -1,12 +1,12 @@
 package dev.starling.internal.host.link;
 
-import dev.starling.internal.host.transport.DialMode;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.transport.ConnectionTransport;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
 import dev.starling.peer.protocol.Dialing;

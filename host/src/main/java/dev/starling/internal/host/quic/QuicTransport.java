@@ -6,10 +6,10 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ReceiveWindow;
-import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
+import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.libp2p.security.handshake.HandshakeSetup;
 import dev.starling.internal.quic.HandshakeLimits;
 import dev.starling.internal.quic.MemoryBudget;
@@ -135,8 +135,10 @@ public final class QuicTransport implements ConnectionTransport {
                     dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
                 case DialMode.FromPort(int port) ->
                     dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
-                case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED, DialMode.Kind.FROM_LISTEN_PORT -> usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
-                case DialMode.FromAddress unused -> usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+                case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED, DialMode.Kind.FROM_LISTEN_PORT ->
+                    usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+                case DialMode.FromAddress unused ->
+                    usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
             }
         });
     }

@@ -4,8 +4,8 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;

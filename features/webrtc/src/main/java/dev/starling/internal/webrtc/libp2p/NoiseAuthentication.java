@@ -86,7 +86,8 @@ final class NoiseAuthentication {
             case ConnectionInput.Begin() -> feed(new LayerInput.Begin(), env);
             case ConnectionInput.Poll() -> readFrames(env);
             case ConnectionInput.Tick() -> feed(new LayerInput.Tick(), env);
-            case ConnectionInput.OfByteStream unused -> throw new IllegalArgumentException("WebRTC has no byte stream for " + input);
+            case ConnectionInput.OfByteStream unused ->
+                throw new IllegalArgumentException("WebRTC has no byte stream for " + input);
             case ConnectionInput.Request unused -> {}
         }
         return !(input instanceof ConnectionInput.Request);
