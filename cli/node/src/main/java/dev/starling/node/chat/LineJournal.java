@@ -84,7 +84,7 @@ final class LineJournal {
     }
 
     private Path folder() {
-        return file.resolveSibling(".").normalize();
+        return Objects.requireNonNull(file.toAbsolutePath().getParent());
     }
 
     /** Returns whether the file differs from when it was last read. It needs neither the lock nor a file descriptor. */

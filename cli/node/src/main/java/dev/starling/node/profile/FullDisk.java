@@ -44,8 +44,18 @@ final class FullDisk {
 
     private static void requireFull(Path file, IOException failure) throws IOException {
         Errno errno = Errno.of(failure);
-        if ((errno != Errno.ENOSPC && errno != Errno.EDQUOT) || !Files.isRegularFile(file)) {
+        boolean full = errno == Errno.ENOSPC || errno == Errno.EDQUOT || (errno == Errno.OTHER && hasNoSpace(file));
+        if (!full || !Files.isRegularFile(file)) {
             throw failure;
+        }
+    }
+
+    /** Asks the file system, because an error that the system has translated is not recognized. */
+    private static boolean hasNoSpace(Path file) {
+        try {
+            return Files.getFileStore(file).getUsableSpace() == 0;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
         }
     }
 

@@ -44,7 +44,10 @@ final class LockFile implements AutoCloseable {
     /** Takes the lock, or returns empty if it is held. */
     static Optional<LockFile> tryLock(Path file) {
         try {
-            return ProfileFiles.tryLock(file).map(lock -> new LockFile(file, lock));
+            // A probe of this process holds a shared lock for a moment.
+            synchronized (Probe.class) {
+                return ProfileFiles.tryLock(file).map(lock -> new LockFile(file, lock));
+            }
         } catch (IOException e) {
             throw problem(
                     "cannot lock " + file + ": " + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));

@@ -89,7 +89,7 @@ public final class BodyInput extends InputStream {
             readLine(0);
         }
         String line = readLine(CHUNK_LINE_CHARS_MAX);
-        Matcher matcher = CHUNK_SIZE.matcher(line);
+        Matcher matcher = CHUNK_SIZE.matcher(syntax == Syntax.TOLERANT ? line.stripLeading() : line);
         if (!matcher.matches()) {
             throw HttpException.malformed(Head.quote(line) + " is not a chunk size");
         }

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -56,7 +57,7 @@ public final class LineLog {
 
     /** Makes all lines so far durable. */
     public synchronized void sync() throws IOException {
-        if (exists()) {
+        if (exists() || log.length() > 0) {
             findEnd();
             try (log) {
                 log.sync();
@@ -67,7 +68,9 @@ public final class LineLog {
     /** Finds the last complete line, unless the file ends where this instance has left it. */
     private void findEnd() throws IOException {
         long size = FileTrees.attributes(file).map(BasicFileAttributes::size).orElse(0L);
-        if (size == 0) {
+        if (size == 0 && log.length() > 0 && !exists()) {
+            throw new NoSuchFileException(file.toString(), null, "it was removed while the job ran");
+        } else if (size == 0) {
             log.onReplaced();
         } else if (size != log.length()) {
             try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -101,7 +104,8 @@ public final class LineLog {
         }
     }
 
-    void delete() throws IOException {
+    synchronized void delete() throws IOException {
         Files.deleteIfExists(file);
+        log.onReplaced();
     }
 }

@@ -44,6 +44,22 @@ class ResultStoreTest {
     }
 
     @Test
+    void a_job_whose_result_folder_was_removed_fails_and_does_not_create_it_again() throws IOException {
+        Files.writeString(inputs.resolve("first"), "10");
+        Path out = results.resolve("out");
+        WorkUnits units = FolderUnits.of(inputs, out);
+        Journal journal = new Journal(units.journal());
+        ResultStore store = new ResultStore(units, journal);
+        journal.writing("first");
+        Files.delete(units.journal());
+        Files.delete(out);
+
+        assertThatThrownBy(() -> journal.writing("second")).isInstanceOf(IOException.class);
+        assertThatThrownBy(store::finish).isInstanceOf(IOException.class);
+        assertThat(out).doesNotExist();
+    }
+
+    @Test
     void files_with_the_suffixes_part_and_new_are_not_replaced() throws IOException {
         Path input = Files.writeString(inputs.resolve("n.jsonl"), "10");
         Path draft = Files.writeString(results.resolve("n.jsonl.new"), "mine");

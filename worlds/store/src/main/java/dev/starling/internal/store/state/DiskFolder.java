@@ -185,6 +185,10 @@ public final class DiskFolder implements LogFolder {
         try {
             return open(name, Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         } catch (NoSuchFileException noFolderYet) {
+            if (!ownerOnly) {
+                // The user has removed this folder, and with it what the log refers to.
+                throw noFolderYet;
+            }
             create();
             return open(name, Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         }
