@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.internal.host.observe.PeerObserver;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.host.transport.TransportConnection;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
 import dev.starling.internal.libp2p.yamux.MultistreamMachine;
 import dev.starling.peer.Connection;
@@ -16,7 +18,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.sim.SimulatedWorld;
 import java.lang.reflect.Proxy;
@@ -131,7 +132,7 @@ class ConnectionChoiceTest {
     void a_connection_is_withdrawn_before_its_pending_opens_fail() {
         Pending<Boolean> withdrawn = isWithdrawnWhenStreamEnds(List.of("/unknown", ECHO));
 
-        first.loop().execute(((LinkHandler) first)::ended);
+        first.loop().execute(() -> ((TransportConnection.Owner) first).feed(new ConnectionInput.EndBelow()));
 
         assertThat(withdrawn.await(TIMEOUT)).contains(true);
     }

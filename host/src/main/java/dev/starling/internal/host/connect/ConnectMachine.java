@@ -164,7 +164,7 @@ public final class ConnectMachine implements Machine<ConnectInput, ConnectOutput
             case ConnectInput.NamesResolved(long token, List<String> problems, boolean unanswered) -> {
                 settle(current, token);
                 current.report.addProblems(problems, unanswered);
-                if (current.pending.isEmpty() && !current.report.hasFailure()) {
+                if (current.pending.isEmpty() && (!current.report.hasFailure() || canReuse())) {
                     // No name was usable. The swarm reports that, unless the peer has connected in the meantime.
                     dial(current, List.of(), env);
                 }
@@ -208,6 +208,7 @@ public final class ConnectMachine implements Machine<ConnectInput, ConnectOutput
                     .forEach(address ->
                             next.offered.add(address.withPeerId(request.peer().orElseThrow())));
         }
+        next.report.namedByCaller(request.to());
         tryAddresses(next, request.to(), request.source(), env);
     }
 
@@ -229,9 +230,7 @@ public final class ConnectMachine implements Machine<ConnectInput, ConnectOutput
                 source,
                 env);
 
-        boolean reuses = !request.has(Option.NEW_CONNECTION)
-                && request.peer().filter(host::isConnected).isPresent();
-        boolean resolves = !reuses && !names.isEmpty();
+        boolean resolves = !canReuse() && !names.isEmpty();
         if (!resolves || !plain.isEmpty() || !stored.stream().allMatch(DnsaddrMachine::isNamed)) {
             dial(current, plain, env);
         }
@@ -242,7 +241,15 @@ public final class ConnectMachine implements Machine<ConnectInput, ConnectOutput
         }
     }
 
+    private boolean canReuse() {
+        return !request.has(Option.NEW_CONNECTION)
+                && request.peer().filter(host::isConnected).isPresent();
+    }
+
     private void onResolved(Round current, Multiaddr name, List<Multiaddr> found, Env<? super ConnectOutput> env) {
+        if (request.to().contains(name)) {
+            current.report.namedByCaller(found);
+        }
         if (current.namedBy.containsKey(name)) {
             List<Multiaddr> to =
                     permitted(current, found, current.namedBy.getOrDefault(name, PeerBook.UNKNOWN_SOURCE), env);
@@ -278,7 +285,6 @@ public final class ConnectMachine implements Machine<ConnectInput, ConnectOutput
     private void dial(Round current, List<Multiaddr> to, Env<? super ConnectOutput> env) {
         long token = host.nextToken();
         current.pending.put(token, to);
-        current.report.dialed(to);
         env.out(new ConnectOutput.Dial(new SwarmInput.Connect(
                 token,
                 request.peer(),

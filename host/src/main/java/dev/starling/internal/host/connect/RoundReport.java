@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** What one round of a request has learned about the addresses that did not lead to the peer. */
 final class RoundReport {
     private final Map<Multiaddr, Attempt> attempts = new LinkedHashMap<>();
-    private final Set<Multiaddr> dialedForCaller = new HashSet<>();
+    private final Set<Multiaddr> callersAddresses = new HashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
     /** The swarm's last reason, or null if it has reported no failure. */
     private @Nullable String reason;
@@ -28,9 +28,9 @@ final class RoundReport {
     /** The step of the search that the deadline has cut short, or null. */
     private @Nullable String unfinished;
 
-    /** Records addresses that were named for this request, unlike those in the peer store. */
-    void dialed(List<Multiaddr> addresses) {
-        addresses.forEach(address -> dialedForCaller.add(ConnectRequest.location(address)));
+    /** Records addresses that the caller has named, unlike those from the peer store or a search. */
+    void namedByCaller(List<Multiaddr> addresses) {
+        addresses.forEach(address -> callersAddresses.add(ConnectRequest.location(address)));
     }
 
     void failed(String why, List<Attempt> more) {
@@ -93,14 +93,14 @@ final class RoundReport {
                 .orElseGet(() -> new PeerException(code, message));
     }
 
-    /** An outdated address in the peer store does not count while the peer may be at another one. */
+    /** An outdated address from the peer store or a search does not count while the peer may be at another one. */
     private boolean isWrongPeer() {
         List<Multiaddr> wrong = attempts.values().stream()
                 .filter(attempt -> CloseCode.WRONG_PEER.isAtAnyLayer(attempt.code()))
                 .map(attempt -> ConnectRequest.location(attempt.address()))
                 .toList();
         return !wrong.isEmpty()
-                && (wrong.size() == attempts.size() || wrong.stream().anyMatch(dialedForCaller::contains));
+                && (wrong.size() == attempts.size() || wrong.stream().anyMatch(callersAddresses::contains));
     }
 
     private String text() {

@@ -2,7 +2,7 @@ package dev.starling.internal.host.transport;
 
 import dev.starling.core.IpAddress;
 
-/** How a dial appears to the remote side and to the NATs on the way. A transport treats a mode that it lacks as {@link Kind#USUAL}. */
+/** How a dial appears to the remote side and to the NATs on the way. A transport ignores a choice of ports that it lacks. */
 public sealed interface DialMode {
     /** The modes without a parameter. */
     enum Kind implements DialMode {

@@ -26,6 +26,7 @@ public final class UpgradedLink extends TransportConnection implements LinkHandl
     private @Nullable ConnectionMachine machine;
     private int unsent;
     private boolean readsSuspended;
+    private boolean ended;
 
     private UpgradedLink(Link link) {
         super(link.loop());
@@ -90,7 +91,9 @@ public final class UpgradedLink extends TransportConnection implements LinkHandl
 
     @Override
     protected void transmit() {
-        machine().uncork(env());
+        if (!ended) {
+            machine().uncork(env());
+        }
         link.flush();
     }
 
@@ -106,6 +109,7 @@ public final class UpgradedLink extends TransportConnection implements LinkHandl
 
     @Override
     public void abort() {
+        ended = true;
         link.abort();
     }
 
@@ -173,6 +177,7 @@ public final class UpgradedLink extends TransportConnection implements LinkHandl
 
     @Override
     public void closed(String code, String reason) {
+        ended = true;
         reportClosed(code, reason);
     }
 }

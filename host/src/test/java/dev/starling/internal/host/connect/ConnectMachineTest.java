@@ -12,6 +12,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.connect.ConnectRequest.Option;
+import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.libp2p.peerstore.DefaultPeerBook;
 import dev.starling.internal.libp2p.peerstore.PeerBookConfig;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
@@ -32,6 +33,7 @@ final class ConnectMachineTest implements ConnectMachine.Host, Env<ConnectOutput
     private static final Multiaddr ADDRESS = Multiaddr.parse("/ip4/11.0.0.1/tcp/4001");
     private static final Multiaddr PRIVATE = Multiaddr.parse("/ip4/10.0.0.1/tcp/4001");
     private static final Multiaddr NAME = Multiaddr.parse("/dns4/example.org/tcp/4001");
+    private static final Multiaddr CIRCUIT = Multiaddr.parse("/ip4/11.0.0.2/tcp/4001/p2p-circuit");
     private static final Optional<IpAddress> STRANGER = Optional.of(IpAddress.parse("12.0.0.1"));
     private static final long TIMEOUT_NS = 30 * SECOND;
 
@@ -41,6 +43,7 @@ final class ConnectMachineTest implements ConnectMachine.Host, Env<ConnectOutput
     private long nowNs;
     private long token;
     private boolean joining;
+    private boolean connected;
 
     private static ConnectRequest to(Multiaddr... addresses) {
         return new ConnectRequest(Optional.of(PEER), List.of(addresses), TIMEOUT_NS);
@@ -158,6 +161,34 @@ final class ConnectMachineTest implements ConnectMachine.Host, Env<ConnectOutput
     }
 
     @Test
+    void a_peer_that_connects_while_its_name_fails_to_resolve_is_the_result() {
+        start(to());
+        feed(new ConnectInput.Unreachable(1, "no address is known", List.of()));
+        feed(new ConnectInput.Found(List.of(NAME), STRANGER));
+        feed(new ConnectInput.LookupEnded());
+        connected = true;
+        assertThat(feed(new ConnectInput.NamesResolved(2, List.of("no such name"), false)))
+                .containsExactly(dial(3));
+    }
+
+    @Test
+    void another_peer_at_an_address_from_a_search_does_not_hide_that_the_peer_is_offline() {
+        start(to());
+        feed(new ConnectInput.Unreachable(1, "no address is known", List.of()));
+        feed(new ConnectInput.Found(List.of(ADDRESS), STRANGER));
+        failLastDial(CloseCode.WRONG_PEER);
+        feed(new ConnectInput.Found(List.of(CIRCUIT), Optional.empty()));
+        feed(new ConnectInput.Unreachable(
+                token, "failed", List.of(new Attempt(CIRCUIT, CloseCode.RELAY_NO_RESERVATION.code, "offline"))));
+        assertThat(feed(new ConnectInput.LookupEnded()).getLast())
+                .isInstanceOfSatisfying(
+                        ConnectOutput.Failed.class,
+                        failed -> assertThat(Subcode.NO_RESERVATION.is(
+                                        failed.failure().cause()))
+                                .isTrue());
+    }
+
+    @Test
     void a_cancelled_request_abandons_its_dial_and_its_search_and_sets_no_timer() {
         start(to());
         tickWhenDue();
@@ -179,7 +210,7 @@ final class ConnectMachineTest implements ConnectMachine.Host, Env<ConnectOutput
 
     @Override
     public boolean isConnected(PeerId peer) {
-        return false;
+        return connected;
     }
 
     @Override

@@ -167,9 +167,11 @@ final class DirectTransport implements ConnectionTransport {
 
     @Override
     public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
+        // The other modes serve hole punching, whose addresses come from the remote peer.
         // An anonymous dial is trusted, because AutoNAT dials another IP address than the client's only after that has
         // sent 30 kB.
-        Attempt attempt = new Attempt(address, mode != DialMode.Kind.UNTRUSTED, connected, failure);
+        boolean trusted = mode == DialMode.Kind.USUAL || mode == DialMode.Kind.ANONYMOUS;
+        Attempt attempt = new Attempt(address, trusted, connected, failure);
         return dial(attempt, mode == DialMode.Kind.ANONYMOUS ? Identity::generate : random -> host.identity());
     }
 

@@ -295,6 +295,21 @@ final class TransportsTest {
                 .isLessThanOrEqualTo(3L * address.bytes().length());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_limit_also_applies_to_the_addresses_of_a_hole_punch(boolean simultaneous) {
+        Peer server = listener();
+        List<Multiaddr> addresses = List.of(server.addresses().getFirst());
+        simulation().crash(server);
+        Peer client = world.peer(options -> options.srp(false).protocol(WebRtc.transports(rtc -> {})));
+        long datagrams = SimulatorAccess.simulator(simulation()).sent();
+        ProtocolHost.of(client)
+                .connectDirectly(server.peerId(), addresses, simultaneous, SOON, completing(world.pending()));
+        simulation().run(SOON);
+
+        assertThat(SimulatorAccess.simulator(simulation()).sent() - datagrams).isEqualTo(2);
+    }
+
     @Test
     void the_limit_also_applies_to_the_relay_in_a_circuit_address() {
         Peer relay = listener();
