@@ -310,9 +310,9 @@ final class ConnectRequests implements ConnectMachine.Host {
     /** The protocols' view of one search. */
     private final class Search implements PeerSearch {
         private final PeerId peer;
-        private final MachineDriver<ConnectInput, ConnectOutput> driver;
         private final List<Runnable> cancelTasks = new ArrayList<>(0);
-        private boolean over;
+        /** Null after the end, because a protocol may keep this object for much longer than the request lasts. */
+        private @Nullable MachineDriver<ConnectInput, ConnectOutput> driver;
 
         Search(PeerId peer, MachineDriver<ConnectInput, ConnectOutput> driver) {
             this.peer = peer;
@@ -320,14 +320,14 @@ final class ConnectRequests implements ConnectMachine.Host {
         }
 
         void stop() {
-            over = true;
+            driver = null;
             // A protocol may be in the middle of reporting the address that has ended the search.
             cancelTasks.forEach(home::execute);
             cancelTasks.clear();
         }
 
         private void report(ConnectInput input) {
-            if (!over) {
+            if (driver != null) {
                 driver.feed(input);
             }
         }
@@ -365,7 +365,7 @@ final class ConnectRequests implements ConnectMachine.Host {
 
         @Override
         public boolean isOver() {
-            return over;
+            return driver == null;
         }
     }
 }
