@@ -31,6 +31,8 @@ class FewSocketsTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         // Otherwise the JVM raises the limit by itself.
                         "-XX:-MaxFDLimit",
+                        // Otherwise the JVM's threads read the container's limits, and compete for the last descriptor.
+                        "-XX:-UseContainerSupport",
                         "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",
                         // Otherwise Netty prints a warning on a machine that has only loopback.

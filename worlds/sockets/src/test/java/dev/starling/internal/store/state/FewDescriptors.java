@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** A process started with a low limit of open files, which uses them up. Prints what its peer says about it. */
 final class FewDescriptors {
@@ -33,24 +35,28 @@ final class FewDescriptors {
         loop.start(FewDescriptors::machine, said::add, () -> {}, cause -> said.add(cause.toString()));
         tell("durable " + put(store, 1));
         loop.command("open");
-        tell(said.take());
+        tell(next(said));
         // So that no class has to be loaded from a file later.
         refusal(loop.localEndpoint());
         List<FileInputStream> all = useUp();
         tell("durable " + put(store, 2));
-        tell(said.take());
+        tell(next(said));
         // The store has let its own file go.
         all.addAll(useUp());
         loop.command("open");
-        tell(said.take());
+        tell(next(said));
         tell(refusal(any));
         for (FileInputStream one : all) {
             one.close();
         }
-        tell(said.take());
+        tell(next(said));
         tell("durable " + put(store, 3));
         loop.close();
         state.close();
+    }
+
+    private static String next(BlockingQueue<String> said) throws InterruptedException {
+        return Objects.requireNonNullElse(said.poll(30, TimeUnit.SECONDS), "nothing was reported");
     }
 
     private static String refusal(Endpoint listen) {

@@ -28,6 +28,8 @@ class FewDescriptorsTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         // Otherwise the JVM raises the limit by itself.
                         "-XX:-MaxFDLimit",
+                        // Otherwise the JVM's threads read the container's limits, and compete for the last descriptor.
+                        "-XX:-UseContainerSupport",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
