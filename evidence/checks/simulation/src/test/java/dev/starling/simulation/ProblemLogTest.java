@@ -200,7 +200,12 @@ class ProblemLogTest {
         assertLogged("WARNING no bootstrap peer is connected: the peer id in .* does not match.*");
     }
 
-    @SimulationTest(seeds = 2, regressions = "106517971,clock-skew:seed@0=-5000,clock-skew:ann@0=25300")
+    @SimulationTest(
+            seeds = 2,
+            regressions = {
+                "106517971,clock-skew:seed@0=-5000,clock-skew:ann@0=25300",
+                "20270109008,address-change:bob@4719,packet-delay:bob@4719+8138=1400"
+            })
     void every_warning_is_followed_by_one_recovery_after_the_faults(Simulation simulation) {
         List<List<String>> logs = new ArrayList<>();
         for (String name : List.of("ann", "bob")) {
@@ -216,6 +221,8 @@ class ProblemLogTest {
             for (List<String> log : logs) {
                 // A move to another connection is a single event, which has no recovery.
                 log.removeIf(line -> line.startsWith("WARNING the streams with "));
+                // So is the refusal of a surplus connection, when both sides redial on a slow path.
+                log.removeIf(line -> line.contains("the limit is 8 connections with one peer"));
                 assertThat(log.stream()
                                         .filter(line -> line.startsWith("WARNING"))
                                         .count()
