@@ -191,11 +191,21 @@ final class Training {
     }
 
     /** Pings and identifies a host. */
-    private void ping(String listen) throws InterruptedException {
+    private void ping(String listen) throws InterruptedException, IOException {
         List<Thread> threads = new ArrayList<>();
         for (String address : awaitOutput(background(threads, "host", "--listen", listen, "--json"), MULTIADDR)) {
             command("", "ping", address, "-n", "2", "--interval", "10ms");
-            command("", "ping", address, "-n", "1", "--json");
+            Path home = Files.createTempDirectory("starling");
+            try {
+                // A command that knows where a profile would be also looks for the seeds of a fleet.
+                OutputStream out = OutputStream.nullOutputStream();
+                Map<String, String> profile = Map.of(UserFolders.HOME_VARIABLE, home.toString());
+                new CommandDispatcher(new Shell(
+                                InputStream.nullInputStream(), out, out, profile, false, false, new StoppableWorlds()))
+                        .run(List.of("ping", address, "-n", "1", "--json"));
+            } finally {
+                remove(home);
+            }
             command("", "identify", address);
         }
         end(threads);

@@ -126,19 +126,18 @@ public final class QuicTransport implements ConnectionTransport {
     public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
         Attempt attempt = new Attempt(this, address.withoutPeerId().orElse(address), failure);
         return attempt.start(to -> {
-            switch (mode) {
-                case DialMode.Kind.ACCEPT_HOLE_PUNCH -> new HolePunch(listenerFor(to), to.endpoint(), attempt).send();
-                case DialMode.Kind.FROM_ANY_PORT ->
-                    dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+            if (mode == DialMode.Kind.ACCEPT_HOLE_PUNCH) {
+                new HolePunch(listenerFor(to), to.endpoint(), attempt).send();
+            } else if (mode == DialMode.Kind.ANONYMOUS) {
                 // It needs a new socket, because the remote NAT may already admit the others.
-                case DialMode.Kind.ANONYMOUS ->
-                    dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
-                case DialMode.FromPort(int port) ->
-                    dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
-                case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED, DialMode.Kind.FROM_LISTEN_PORT ->
-                    usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
-                case DialMode.FromAddress unused ->
-                    usualFor(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+                dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
+            } else if (mode instanceof DialMode.FromPort(int port)) {
+                dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
+            } else {
+                QuicSocket socket = mode == DialMode.Kind.FROM_ANY_PORT
+                        ? dialOnly(to)
+                        : find(to, true).orElseGet(() -> dialOnly(to));
+                socket.dial(to.endpoint(), credentials.client(), attempt, connected);
             }
         });
     }
@@ -148,10 +147,6 @@ public final class QuicTransport implements ConnectionTransport {
             QuicSocket socket, QuicAddress to, HandshakeSetup setup, Attempt attempt, ConnectionAcceptor connected) {
         socket.dial(to.endpoint(), setup, attempt, connected);
         socket.retire();
-    }
-
-    private QuicSocket usualFor(QuicAddress to) {
-        return find(to, true).orElseGet(() -> dialOnly(to));
     }
 
     private QuicSocket listenerFor(QuicAddress to) {

@@ -290,10 +290,15 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
     }
 
     private static void begin(TcpDialAttempt dialing, TcpAddress to, DialMode mode) {
+        // The prelinker cannot link a switch that has both patterns and enum constants.
         switch (mode) {
-            case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED -> dialing.begin(to);
-            case DialMode.Kind.FROM_LISTEN_PORT, DialMode.Kind.ACCEPT_HOLE_PUNCH -> dialing.beginFromOwnPort(to);
-            case DialMode.Kind.FROM_ANY_PORT, DialMode.Kind.ANONYMOUS -> dialing.beginFromAnyPort(to);
+            case DialMode.Kind kind -> {
+                switch (kind) {
+                    case USUAL, UNTRUSTED -> dialing.begin(to);
+                    case FROM_LISTEN_PORT, ACCEPT_HOLE_PUNCH -> dialing.beginFromOwnPort(to);
+                    case FROM_ANY_PORT, ANONYMOUS -> dialing.beginFromAnyPort(to);
+                }
+            }
             // Only QUIC dials from a chosen port.
             case DialMode.FromPort unused -> dialing.beginFromOwnPort(to);
             case DialMode.FromAddress(IpAddress own) -> dialing.beginFromAddress(own, to);
