@@ -37,15 +37,15 @@ select_profile() { # select_profile ARGUMENT…
     'ping '* | 'identify '*)
       case $arguments in
         # The cache `short` does not contain TLS over TCP or the WebSocket transport.
-        *' --security tls '* | *'/ws'*) use streams standard short dial ;;
+        *' --security tls '* | *'/ws'*) use streams standard short dial native-curves ;;
         *) use short host short instant dial jdk-sockets ;;
       esac
       ;;
     'host '*' --perf '* | 'host '*' --echo '*) use streams standard server streams ciphers native-curves ;;
-    'host '*) use none standard server streams ciphers host ;;
-    'perf '* | 'call '*) use streams standard streams ciphers dial ;;
+    'host '*) use none standard server streams ciphers native-curves host ;;
+    'perf '* | 'call '*) use streams standard streams ciphers dial native-curves ;;
     'expose '*' --save '* | 'forward '*' --save '*) use texts standard short instant ;;
-    'expose '*) use streams standard server streams tunnel ciphers ;;
+    'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
     'up '*)
       # The JVM keeps the index of every jar in memory, so the class path has only those of a host.
       use none host server host streams tunnel ciphers up
@@ -57,7 +57,7 @@ select_profile() { # select_profile ARGUMENT…
       if up_may_run; then
         use texts standard server streams tunnel ciphers instant
       else
-        use streams standard server streams tunnel ciphers dial
+        use streams standard server streams tunnel ciphers dial native-curves
       fi
       ;;
     'send '* | 'get '* | 'receive '*)
@@ -84,16 +84,15 @@ select_profile() { # select_profile ARGUMENT…
     'testbed '*) use general standard testbed ;;
     'simulate '* | 'lab '*) use general cluster simulation ;;
     'seed '*) use general metrics server seed ciphers native-curves ;;
-    'subscribe '*) use general standard server native-curves ;;
-    'tracker '*) use general standard server ;;
-    'chat '*) use general standard server chat ciphers ;;
+    'subscribe '* | 'tracker '*) use general standard server native-curves ;;
+    'chat '*) use general standard server chat ciphers native-curves ;;
     'topic '* | 'provide '*) use general standard server ciphers native-curves ;;
-    'cursors '*) use general standard short server cursors ;;
+    'cursors '*) use general standard short server cursors native-curves ;;
     'interop '* | 'bench '*) use general standard benchmark native-curves ;;
     # DeclarationsTest requires a pattern for every command, so that none lacks the optimizing compiler by omission.
-    'init '* | 'pair '* | 'fleet '* | 'status '* | 'service '* | 'publish '*) use general standard short ;;
-    'netcheck '* | 'find '* | 'name '* | 'compute '* | 'volunteer '* | 'gnutella '* | 'napster '*) use general standard short ;;
-    *) use general standard short ;;
+    'init '* | 'pair '* | 'fleet '* | 'status '* | 'service '* | 'publish '*) use general standard short native-curves ;;
+    'netcheck '* | 'find '* | 'name '* | 'compute '* | 'volunteer '* | 'gnutella '* | 'napster '*) use general standard short native-curves ;;
+    *) use general standard short native-curves ;;
   esac
 }
 

@@ -30,6 +30,7 @@ module dev.starling.core {
             dev.starling.programs,
             dev.starling.quic,
             dev.starling.seed,
+            dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.srp,
             dev.starling.store,

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.cli.terminal.StandardStreams;
 import dev.starling.cli.terminal.TextOnlyOutput;
+import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.internal.host.platform.Variables;
 import dev.starling.node.service.ServiceLog;
 import java.io.IOException;
@@ -37,11 +38,13 @@ public final class Starling {
         System.getProperties().putIfAbsent("io.netty.machineId", "00:00:00:00:00:01");
         // The library's warnings would otherwise have a second line with a date and a method's name.
         System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "starling: %5$s%6$s%n");
+        // The launcher's copy of BouncyCastle has no signature to verify.
+        DeferredBouncyCastle.end();
         if (Boolean.getBoolean("starling.nativeCurves")) {
-            NativeCrypto.loadCurves();
+            NativeCrypto.loadCurvesWhenBusy();
         }
         if (Boolean.getBoolean("starling.nativeSha1")) {
-            NativeCrypto.loadSha1();
+            NativeCrypto.loadSha1WhenBusy();
         }
         if (Boolean.getBoolean("starling.bulk")) {
             CipherWarmUp.begin();

@@ -5,8 +5,9 @@ import java.security.Provider;
 import java.util.Optional;
 
 /**
- * An optional, process-wide security provider that speeds up X25519 key agreement and Ed25519 verification. Results do
- * not depend on the provider, so simulations remain reproducible (docs/adr/0003). All methods are thread-safe.
+ * An optional, process-wide security provider that speeds up X25519 key agreement and Ed25519 verification. Only its
+ * successful results are used, and BouncyCastle decides every case that it rejects. Results therefore do not depend on
+ * the provider, and simulations remain reproducible (docs/adr/0003). All methods are thread-safe.
  */
 public final class CurveProvider {
     private CurveProvider() {}
@@ -24,5 +25,14 @@ public final class CurveProvider {
     /** Returns the name of the provider in use, or empty if no provider has been set. */
     public static Optional<String> name() {
         return NativeCurves.name();
+    }
+
+    /**
+     * Sets a callback that runs once, when the process has performed enough operations without a provider that loading
+     * one is worthwhile. The callback runs on the thread that performs that operation, which may be an event loop, so
+     * it must not block.
+     */
+    public static void onHeavyUse(Runnable callback) {
+        NativeCurves.onHeavyUse(callback);
     }
 }

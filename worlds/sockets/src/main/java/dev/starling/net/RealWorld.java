@@ -3,6 +3,7 @@ package dev.starling.net;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ChaCha20Poly1305;
+import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.internal.core.crypto.JdkCrypto;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.errno.Errno;
@@ -68,6 +69,7 @@ public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
+        DeferredBouncyCastle.begin();
         ChaCha20Poly1305.useJdkPoly1305(CpuFeatures.hasVectorPoly1305());
         Errno.load();
         InternalWorld.register(RealWorld.class, world -> world.new InternalView());

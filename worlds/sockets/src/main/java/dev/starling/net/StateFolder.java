@@ -1,6 +1,7 @@
 package dev.starling.net;
 
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.internal.store.disk.HomeFolder;
 import dev.starling.internal.store.disk.UserPaths;
 import dev.starling.internal.store.state.FolderState;
@@ -31,6 +32,11 @@ import java.util.regex.Pattern;
 public final class StateFolder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("dev.starling.net");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
+
+    static {
+        // An application may read its identity before it opens a world.
+        DeferredBouncyCastle.begin();
+    }
 
     private final FolderState state;
     private final Consumer<String> warnings;

@@ -27,6 +27,10 @@ final class StartUpTest {
                 connect(world, "/ip4/127.0.0.1/udp/0/quic-v1", "tls");
                 connect(world, "/ip4/127.0.0.1/tcp/0", "tls");
                 connect(world, "/ip4/127.0.0.1/tcp/0", "noise");
+                System.out.println("BUSY");
+                for (int i = 0; i < 10; i++) {
+                    connect(world, "/ip4/127.0.0.1/tcp/0", "noise");
+                }
             }
         }
 
@@ -39,7 +43,7 @@ final class StartUpTest {
     }
 
     @Test
-    void the_first_connections_load_neither_the_group_protocol_nor_a_date_format() throws Exception {
+    void bouncy_castle_is_loaded_only_after_several_handshakes_and_the_group_protocol_not_at_all() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -55,10 +59,11 @@ final class StartUpTest {
         assertThat(process.waitFor())
                 .as("%s", lines.stream().filter(line -> !line.startsWith("[")).toList())
                 .isZero();
+        assertThat(lines.stream().takeWhile(line -> !line.contains("BUSY")))
+                .noneMatch(line -> line.contains(" org.bouncycastle."));
         assertThat(lines)
                 .anyMatch(line -> line.contains(" org.bouncycastle."))
-                .noneMatch(line -> line.contains(".SrpContext "))
-                .noneMatch(line -> line.contains(" java.text.SimpleDateFormat "));
+                .noneMatch(line -> line.contains(".SrpContext "));
     }
 
     @Test

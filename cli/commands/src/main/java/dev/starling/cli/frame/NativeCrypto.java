@@ -7,18 +7,18 @@ import java.util.function.Consumer;
 import org.conscrypt.Conscrypt;
 
 /**
- * Loads BoringSSL if Conscrypt has a native library for this machine. It affects only speed, and the launcher asks for it only in
- * the commands whose rate depends on it (docs/adr/0003). {@code starling bench srp} reports which provider computes the curves.
+ * Loads BoringSSL if Conscrypt has a native library for this machine. It affects only speed, and it is loaded only under load, because
+ * most commands end before it would pay off. {@code starling bench srp} reports which provider computes the curves.
  */
 public final class NativeCrypto {
     private NativeCrypto() {}
 
-    public static void loadCurves() {
-        loadInBackground(CurveProvider::use);
+    public static void loadCurvesWhenBusy() {
+        CurveProvider.onHeavyUse(() -> loadInBackground(CurveProvider::use));
     }
 
-    public static void loadSha1() {
-        loadInBackground(PieceDigests::use);
+    public static void loadSha1WhenBusy() {
+        PieceDigests.onHeavyUse(() -> loadInBackground(PieceDigests::use));
     }
 
     private static void loadInBackground(Consumer<Provider> user) {

@@ -4,10 +4,6 @@ import dev.starling.internal.core.crypto.simulation.SimulationScope;
 
 /** Ed25519 signatures (RFC 8032) with raw 32-byte seeds and public keys. All methods are thread-safe. */
 public final class Ed25519 {
-    static {
-        BouncyCastle.initialize();
-    }
-
     private Ed25519() {}
 
     /** Returns the 32-byte public key for a 32-byte seed. */
@@ -16,6 +12,11 @@ public final class Ed25519 {
     }
 
     static byte[] computePublicKey(byte[] seed) {
+        byte[] fromJdk = DeferredBouncyCastle.useJdkCurve() ? JdkAlgorithms.ed25519PublicKey(seed) : null;
+        if (fromJdk != null) {
+            return fromJdk;
+        }
+        BouncyCastle.initialize();
         byte[] publicKey = new byte[32];
         org.bouncycastle.math.ec.rfc8032.Ed25519.generatePublicKey(seed, 0, publicKey, 0);
         return publicKey;
@@ -23,6 +24,7 @@ public final class Ed25519 {
 
     /** Signs {@code message} with the key derived from {@code seed}, and returns the 64-byte signature. */
     public static byte[] sign(byte[] seed, byte[] message) {
+        BouncyCastle.initialize();
         byte[] signature = new byte[64];
         org.bouncycastle.math.ec.rfc8032.Ed25519.sign(seed, 0, message, 0, message.length, signature, 0);
         return signature;
@@ -39,6 +41,11 @@ public final class Ed25519 {
     }
 
     static byte[] computeSignature(byte[] seed, byte[] publicKey, byte[] message) {
+        byte[] fromJdk = DeferredBouncyCastle.useJdkCurve() ? JdkAlgorithms.sign(seed, message) : null;
+        if (fromJdk != null) {
+            return fromJdk;
+        }
+        BouncyCastle.initialize();
         byte[] signature = new byte[64];
         org.bouncycastle.math.ec.rfc8032.Ed25519.sign(seed, 0, publicKey, 0, message, 0, message.length, signature, 0);
         return signature;
@@ -58,9 +65,12 @@ public final class Ed25519 {
     }
 
     static boolean checkSignature(byte[] publicKey, byte[] message, byte[] signature) {
-        NativeCurves chosen = NativeCurves.chosen();
-        // BouncyCastle accepts some signatures that BoringSSL rejects, and all peers must accept the same ones.
-        return (chosen != null && chosen.tryVerify(publicKey, message, signature))
+        if (DeferredBouncyCastle.useJdkCurve() && JdkAlgorithms.verify(publicKey, message, signature)) {
+            return true;
+        }
+        BouncyCastle.initialize();
+        NativeCurves fast = NativeCurves.forOperation();
+        return (fast != null && fast.tryVerify(publicKey, message, signature))
                 || org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
                         signature, 0, publicKey, 0, message, 0, message.length);
     }

@@ -105,7 +105,8 @@ public final class Hashes {
 
     /** Returns the 32-byte HMAC-SHA-256 (RFC 2104) of the concatenated {@code parts}. */
     public static byte[] hmacSha256(byte[] key, byte[]... parts) {
-        return JdkDigest.hmac(newSha256(), key, parts);
+        byte[] fromJdk = DeferredBouncyCastle.isActive() ? JdkAlgorithms.hmacSha256(key, parts) : null;
+        return fromJdk != null ? fromJdk : JdkDigest.hmac(newSha256(), key, parts);
     }
 
     /**

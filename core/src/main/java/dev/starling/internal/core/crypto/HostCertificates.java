@@ -19,7 +19,7 @@ public final class HostCertificates {
     /** This is created on first use, because it takes longer than a handshake and Starling peers never ask for it. */
     private @Nullable HostCertificate p256;
 
-    private HostCertificates(Identity identity, RandomGenerator random, X509.Validity period) {
+    private HostCertificates(Identity identity, RandomGenerator random, HostCertificate.Validity period) {
         newP256 = HostCertificate.deferredP256(identity, random, period);
         ed25519 = HostCertificate.ed25519(identity, random, period);
     }
@@ -41,7 +41,7 @@ public final class HostCertificates {
      * @param epochMs the current time, in milliseconds since 1970-01-01T00:00Z
      */
     public static HostCertificates make(Identity identity, RandomGenerator random, long epochMs) {
-        return new HostCertificates(identity, random, HostCertificate.validFrom(epochMs));
+        return new HostCertificates(identity, random, HostCertificate.Validity.from(epochMs));
     }
 
     /**
@@ -50,7 +50,7 @@ public final class HostCertificates {
      * @param random the source of the keys, which must be cryptographically strong outside simulations
      */
     public static HostCertificates make(Identity identity, RandomGenerator random) {
-        return new HostCertificates(identity, random, HostCertificate.ALWAYS);
+        return new HostCertificates(identity, random, HostCertificate.Validity.ALWAYS);
     }
 
     /**

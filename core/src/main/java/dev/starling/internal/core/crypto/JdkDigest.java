@@ -9,7 +9,7 @@ import org.bouncycastle.crypto.params.HKDFParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
- * Lets BouncyCastle's HMAC, HKDF and ECDSA run on the JDK's hashes, which use the processor's SHA instructions. Unlike
+ * Lets BouncyCastle's HMAC and HKDF run on the JDK's SHA-1 or SHA-256, which use the processor's SHA instructions. Unlike
  * {@code javax.crypto.Mac}, that combination accepts an empty key, and does not load the JCE framework when a command starts.
  */
 final class JdkDigest implements ExtendedDigest {
@@ -17,7 +17,7 @@ final class JdkDigest implements ExtendedDigest {
         BouncyCastle.initialize();
     }
 
-    /** The block size of SHA-1 and SHA-256 (FIPS 180-4 §1), which are the hashes of all HMACs. */
+    /** The block size of SHA-1 and SHA-256 (FIPS 180-4 §1). */
     private static final int BLOCK_BYTES = 64;
 
     private final MessageDigest digest;

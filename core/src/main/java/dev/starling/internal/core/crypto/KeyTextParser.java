@@ -9,6 +9,10 @@ import java.util.regex.Pattern;
 
 /** Parses the text formats of secret keys. */
 final class KeyTextParser {
+    /** Matches a PEM block, including the RFC 1421 headers of OpenSSL's older formats. */
+    private static final Pattern PEM = Pattern.compile(
+            "-----BEGIN ([A-Z0-9 ]+)-----\\s((?:[A-Za-z0-9-]+: [^\\r\\n]*\\R)*)([A-Za-z0-9+/=\\s]*)-----END \\1-----");
+
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+={0,2}");
     private static final Pattern HEX_OF_MESSAGE = Pattern.compile("080[0-9]12([0-9a-fA-F]{2})+");
     /** Matches the secret key field of Kubo's configuration and of js-libp2p's peer id JSON, at any depth. */
@@ -86,11 +90,16 @@ final class KeyTextParser {
     }
 
     private static Identity pem(String text) {
+        Matcher block = PEM.matcher(text);
         String found = "";
-        for (PemBlock block : PemBlock.parse(text)) {
-            found = block.encrypted() ? "ENCRYPTED PRIVATE KEY" : block.label();
-            if (found.equals("PRIVATE KEY")) {
-                return Pkcs8.decode(block.der());
+        while (block.find()) {
+            String label = block.group(1);
+            if (block.group(2).contains("ENCRYPTED")) {
+                found = "ENCRYPTED PRIVATE KEY";
+            } else if (label.equals("PRIVATE KEY")) {
+                return Pkcs8.decode(base64(SPACE.matcher(block.group(3)).replaceAll("")));
+            } else {
+                found = label;
             }
         }
         throw new IllegalArgumentException(

@@ -8,14 +8,20 @@ import java.security.Signature;
 import java.security.spec.EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import javax.crypto.KeyAgreement;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link dev.starling.identity.CurveProvider}. An instance computes with one provider. All methods are thread-safe. */
 public final class NativeCurves {
+    /** This many operations take about as long as loading a native library. */
+    private static final int BUSY_AFTER = 1_000;
+
     private static final int KEY_CACHE_SIZE = 1 << 10;
+    private static final AtomicLong OPERATIONS = new AtomicLong();
     private static volatile @Nullable NativeCurves inUse;
+    private static volatile @Nullable Runnable whenBusy;
 
     private record CachedKey(Bytes raw, java.security.PublicKey key) {}
 
@@ -54,9 +60,19 @@ public final class NativeCurves {
         return Optional.ofNullable(inUse).map(used -> used.provider.getName());
     }
 
-    /** Returns the provider that the process has chosen, or null for BouncyCastle. */
-    static @Nullable NativeCurves chosen() {
-        return inUse;
+    public static void onHeavyUse(Runnable callback) {
+        whenBusy = callback;
+        OPERATIONS.set(0);
+    }
+
+    /** Counts one operation and returns the provider in use, or null if no provider has been set. */
+    static @Nullable NativeCurves forOperation() {
+        NativeCurves present = inUse;
+        Runnable callback = whenBusy;
+        if (present == null && callback != null && OPERATIONS.incrementAndGet() == BUSY_AFTER) {
+            callback.run();
+        }
+        return present;
     }
 
     boolean tryAgree(byte[] secret, byte[] peerPublic, byte[] shared) {

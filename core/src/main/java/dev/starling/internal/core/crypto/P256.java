@@ -3,8 +3,6 @@ package dev.starling.internal.core.crypto;
 import dev.starling.core.Bytes;
 import java.math.BigInteger;
 import java.util.random.RandomGenerator;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.params.ECDomainParameters;
@@ -13,6 +11,7 @@ import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
+import org.bouncycastle.util.BigIntegers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +30,9 @@ public final class P256 {
     public static final int SECRET_BYTES = 32;
 
     private static final ECDomainParameters DOMAIN = new ECDomainParameters(CustomNamedCurves.getByName("secp256r1"));
+
+    private static final Bytes PKCS8_PREFIX =
+            Bytes.fromHex("3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420");
 
     private final ECPrivateKeyParameters secret;
     private final Bytes point;
@@ -105,12 +107,15 @@ public final class P256 {
         ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(SHA256Digest.newInstance()));
         signer.init(true, secret);
         BigInteger[] rs = signer.generateSignature(Hashes.sha256(message));
-        return Der.encode(Der.sequence(new ASN1Integer(rs[0]), new ASN1Integer(rs[1])));
+        return new DerWriter()
+                .sequence(content -> content.integer(rs[0]).integer(rs[1]))
+                .toArray();
     }
 
     /** Returns the secret key in PKCS #8 (RFC 5208, RFC 5915), for third-party TLS libraries. */
     Bytes pkcs8() {
-        return Pkcs8.wrap(KeyAlgorithm.P256.identifier, new ECPrivateKey(Byte.SIZE * SECRET_BYTES, secret.getD()));
+        byte[] number = BigIntegers.asUnsignedByteArray(SECRET_BYTES, secret.getD());
+        return Bytes.concat(PKCS8_PREFIX, Bytes.wrap(number));
     }
 
     /** Returns a description that contains only the public key. */

@@ -2,21 +2,11 @@ package dev.starling.internal.core.crypto;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.PublicKey;
-import dev.starling.internal.core.crypto.X509.Validity;
 import dev.starling.internal.core.util.CloseCode;
+import dev.starling.internal.core.util.DerReader;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.util.Arrays;
-import org.bouncycastle.asn1.ASN1BitString;
-import org.bouncycastle.asn1.ASN1Boolean;
-import org.bouncycastle.asn1.ASN1Encodable;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1OctetString;
-import org.bouncycastle.asn1.ASN1Sequence;
-import org.bouncycastle.asn1.ASN1TaggedObject;
-import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +24,14 @@ public final class RemoteCertificate {
     private static final int EXTENSIONS_MAX = 32;
     private static final int SIGNATURE_BYTES_MAX = Rsa.MODULUS_BITS_MAX / 8;
     private static final int SERIAL_BYTES_MAX = 33;
-    private static final int REQUIRED_FIELDS = 7;
-    private static final ASN1ObjectIdentifier KEY_USAGE = new ASN1ObjectIdentifier("2.5.29.15");
-    private static final ASN1ObjectIdentifier BASIC_CONSTRAINTS = new ASN1ObjectIdentifier("2.5.29.19");
+    private static final int VERSION_TAG = 0xa0;
+    private static final int EXTENSIONS_TAG = 0xa3;
+    private static final int UTC_DIGITS = 12;
+    private static final int GENERALIZED_DIGITS = 14;
+    private static final Bytes VERSION_3 = Bytes.fromHex("020102");
+    private static final Bytes KEY_USAGE = Bytes.fromHex("0603551d0f");
+    private static final Bytes BASIC_CONSTRAINTS = Bytes.fromHex("0603551d13");
+    private static final int DIGITAL_SIGNATURE = 0x80;
 
     private final CertificateKey key;
     private final PublicKey hostKey;
@@ -48,14 +43,26 @@ public final class RemoteCertificate {
         this.validity = validity;
     }
 
+    /** The validity period. Both ends are inclusive and have a resolution of one second. */
+    private record Validity(LocalDateTime from, LocalDateTime until) {
+        void require(long epochMs) throws CertificateRefused {
+            LocalDateTime now = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC);
+            if (now.isBefore(from)) {
+                throw new CertificateRefused(
+                        CloseCode.CERTIFICATE_EARLY.code,
+                        "the certificate is valid from " + from + ", but it is " + now + " by this machine's clock");
+            }
+            if (now.isAfter(until)) {
+                throw new CertificateRefused(
+                        CloseCode.CERTIFICATE_EXPIRED.code,
+                        "the certificate was valid until " + until + ", but it is " + now + " by this machine's clock");
+            }
+        }
+    }
+
     /** The certificate fields that validation needs. */
     private record Parts(
-            byte[] tbs,
-            SignatureScheme scheme,
-            byte[] signature,
-            Validity validity,
-            ASN1Encodable keyInfo,
-            byte[] signedKey) {}
+            Bytes tbs, SignatureScheme scheme, byte[] signature, Validity validity, Bytes spki, Bytes signedKey) {}
 
     /**
      * Parses and validates a certificate. No content of {@code der} causes an unchecked exception.
@@ -70,106 +77,175 @@ public final class RemoteCertificate {
                     "a certificate of " + der.length() + " bytes exceeds the limit of " + BYTES_MAX);
         }
         Parts parts;
-        CertificateKey key;
         try {
             parts = parse(der);
-            require(parts.validity(), epochMs);
-            key = CertificateKey.of(parts.keyInfo());
         } catch (IllegalArgumentException | DateTimeException malformed) {
             throw new CertificateRefused("bad-certificate", String.valueOf(malformed.getMessage()));
         }
+        parts.validity().require(epochMs);
+        CertificateKey key = CertificateKey.of(parts.spki());
         if (key == null) {
             throw new CertificateRefused(
                     CertificateRefused.UNSUPPORTED_KEY,
-                    "the certificate's key of " + Der.encode(parts.keyInfo()).length
+                    "the certificate's key of " + parts.spki().length()
                             + " bytes is not P-256, P-384, Ed25519 or RSA of " + Rsa.MODULUS_BITS_MIN + " to "
                             + Rsa.MODULUS_BITS_MAX + " bits");
         }
         // Check the host key's signature first. A forger cannot produce it, and it is cheaper for most key types.
         PublicKey hostKey = hostKey(parts);
-        if (!key.verify(parts.scheme(), parts.tbs(), parts.signature())) {
+        if (!key.verify(parts.scheme(), parts.tbs().backingArray(), parts.signature())) {
             throw new CertificateRefused("bad-self-signature", "the certificate is not signed by its own key");
         }
         return new RemoteCertificate(key, hostKey, parts.validity());
     }
 
     private static Parts parse(Bytes der) throws CertificateRefused {
-        ASN1Encodable[] certificate = Der.fields(Der.parse(der.backingArray()), 3);
-        byte[] signature = Der.bits(certificate[2]);
-        // The version, serial number, algorithm, issuer, validity, subject and key, and then the extensions.
-        ASN1Encodable[] fields = Der.fields(certificate[0], REQUIRED_FIELDS, REQUIRED_FIELDS + 1);
-        if (!Arrays.equals(Der.encode(fields[0]), Der.encode(X509.VERSION_3))) {
+        DerReader whole = DerReader.of(der.backingArray());
+        DerReader certificate = whole.enter(DerReader.SEQUENCE);
+        whole.finish();
+        Bytes tbs = Bytes.wrap(certificate.element(DerReader.SEQUENCE));
+        Bytes algorithm = Bytes.wrap(certificate.element(DerReader.SEQUENCE));
+        byte[] signature = certificate.bits();
+        certificate.finish();
+
+        DerReader outer = DerReader.of(tbs.backingArray());
+        DerReader fields = outer.enter(DerReader.SEQUENCE);
+        DerReader version = fields.enter(VERSION_TAG);
+        if (!Bytes.wrap(version.element(DerReader.INTEGER)).equals(VERSION_3)) {
             throw new IllegalArgumentException("the peer's certificate is not an X.509 certificate of version 3");
         }
-        if (Der.as(ASN1Integer.class, fields[1]).getValue().bitLength() >= Byte.SIZE * SERIAL_BYTES_MAX) {
+        version.finish();
+        if (fields.element(DerReader.INTEGER).length > 2 + SERIAL_BYTES_MAX) {
             throw new IllegalArgumentException("the certificate's serial number is too long");
         }
-        if (!Der.as(ASN1Sequence.class, fields[2]).equals(certificate[1])) {
+        if (!Bytes.wrap(fields.element(DerReader.SEQUENCE)).equals(algorithm)) {
             throw new IllegalArgumentException("the certificate names two different signature algorithms");
         }
-        Der.as(ASN1Sequence.class, fields[3]);
-        Validity validity = Validity.of(fields[4]);
-        Der.as(ASN1Sequence.class, fields[5]);
-        byte[] signedKey = fields.length > REQUIRED_FIELDS ? signedKey(fields[REQUIRED_FIELDS]) : null;
+        fields.enter(DerReader.SEQUENCE); // issuer
+        DerReader validity = fields.enter(DerReader.SEQUENCE);
+        Validity valid = new Validity(time(validity), time(validity));
+        validity.finish();
+        fields.enter(DerReader.SEQUENCE); // subject
+        Bytes spki = Bytes.wrap(fields.element(DerReader.SEQUENCE));
+        Bytes signedKey = extensions(fields);
+        fields.finish();
+        return new Parts(tbs, scheme(algorithm, signature), signature, valid, spki, signedKey);
+    }
+
+    private static SignatureScheme scheme(Bytes algorithm, byte[] signature) throws CertificateRefused {
+        SignatureScheme scheme = SignatureScheme.ofAlgorithm(algorithm);
+        if (scheme == null || signature.length > SIGNATURE_BYTES_MAX) {
+            throw new CertificateRefused(
+                    CertificateRefused.UNSUPPORTED_KEY, "signed by an algorithm that is not accepted: " + algorithm);
+        }
+        return scheme;
+    }
+
+    private static LocalDateTime time(DerReader in) {
+        boolean utc = in.isNext(DerReader.UTC_TIME);
+        byte[] text = in.content(utc ? DerReader.UTC_TIME : DerReader.GENERALIZED_TIME);
+        int digits = utc ? UTC_DIGITS : GENERALIZED_DIGITS;
+        if (text.length != digits + 1 || text[digits] != 'Z') {
+            throw new IllegalArgumentException(
+                    "the certificate has a malformed time of " + text.length + " characters");
+        }
+        int at = utc ? 2 : 4;
+        int year = twoDigits(text, at - 2);
+        if (utc) {
+            year += year < 50 ? 2000 : 1900;
+        } else {
+            year += 100 * twoDigits(text, 0);
+        }
+        return LocalDateTime.of(
+                year,
+                twoDigits(text, at),
+                twoDigits(text, at + 2),
+                twoDigits(text, at + 4),
+                twoDigits(text, at + 6),
+                twoDigits(text, at + 8));
+    }
+
+    private static int twoDigits(byte[] text, int at) {
+        int high = text[at] - '0';
+        int low = text[at + 1] - '0';
+        if (high < 0 || high > 9 || low < 0 || low > 9) {
+            throw new IllegalArgumentException("a time in the certificate contains a non-digit");
+        }
+        return 10 * high + low;
+    }
+
+    /** Checks all extensions and returns the content of the libp2p extension. */
+    private static Bytes extensions(DerReader fields) throws CertificateRefused {
+        Bytes signedKey = null;
+        if (fields.hasMore() && !fields.isNext(EXTENSIONS_TAG)) {
+            throw new IllegalArgumentException("the certificate has unique ids, which libp2p forbids");
+        }
+        if (fields.hasMore()) {
+            DerReader tagged = fields.enter(EXTENSIONS_TAG);
+            DerReader list = tagged.enter(DerReader.SEQUENCE);
+            tagged.finish();
+            for (int i = 0; list.hasMore(); i++) {
+                if (i == EXTENSIONS_MAX) {
+                    throw new IllegalArgumentException(
+                            "the certificate has more than " + EXTENSIONS_MAX + " extensions");
+                }
+                Bytes found = extension(list.enter(DerReader.SEQUENCE));
+                if (found != null && signedKey != null) {
+                    throw new IllegalArgumentException("the certificate has two libp2p extensions");
+                }
+                signedKey = found == null ? signedKey : found;
+            }
+        }
         if (signedKey == null) {
             throw new CertificateRefused(
                     "no-extension", "the certificate lacks the libp2p extension with the peer's public key");
         }
-        SignatureScheme scheme = SignatureScheme.ofAlgorithm(certificate[1]);
-        if (scheme == null || signature.length > SIGNATURE_BYTES_MAX) {
-            throw new CertificateRefused(
-                    CertificateRefused.UNSUPPORTED_KEY,
-                    "signed by an algorithm that is not accepted: " + Bytes.wrap(Der.encode(certificate[1])));
-        }
-        return new Parts(Der.encode(certificate[0]), scheme, signature, validity, fields[6], signedKey);
+        return signedKey;
     }
 
-    /** Checks all extensions, and returns the content of the libp2p extension or null. */
-    private static byte @Nullable [] signedKey(ASN1Encodable lastField) throws CertificateRefused {
-        ASN1TaggedObject tagged = Der.as(ASN1TaggedObject.class, lastField);
-        if (!tagged.hasContextTag(X509.EXTENSIONS_TAG) || !tagged.isExplicit()) {
-            throw new IllegalArgumentException(
-                    "the certificate has unique ids, which libp2p forbids, or malformed extensions");
+    private static @Nullable Bytes extension(DerReader in) throws CertificateRefused {
+        Bytes oid = Bytes.wrap(in.element(DerReader.OBJECT_IDENTIFIER));
+        boolean critical = false;
+        if (in.isNext(DerReader.BOOLEAN)) {
+            byte[] value = in.content(DerReader.BOOLEAN);
+            critical = value.length != 1 || value[0] != 0;
         }
-        byte[] signedKey = null;
-        for (ASN1Encodable extension : Der.fields(tagged.getExplicitBaseObject(), 0, EXTENSIONS_MAX)) {
-            ASN1Encodable[] fields = Der.fields(extension, 2, 3);
-            ASN1ObjectIdentifier id = Der.as(ASN1ObjectIdentifier.class, fields[0]);
-            boolean critical =
-                    fields.length == 3 && Der.as(ASN1Boolean.class, fields[1]).isTrue();
-            byte[] value =
-                    Der.as(ASN1OctetString.class, fields[fields.length - 1]).getOctets();
-            if (id.equals(HostCertificate.EXTENSION_OID)) {
-                if (signedKey != null) {
-                    throw new IllegalArgumentException("the certificate has two libp2p extensions");
-                }
-                signedKey = value;
-            } else if (critical && !id.equals(BASIC_CONSTRAINTS) && !(id.equals(KEY_USAGE) && permitsSigning(value))) {
-                throw new CertificateRefused(
-                        "critical-extension",
-                        "the certificate has an unknown critical extension: " + Bytes.wrap(Der.encode(id)));
-            }
+        byte[] value = in.content(DerReader.OCTET_STRING);
+        in.finish();
+        if (oid.equals(HostCertificate.EXTENSION_OID)) {
+            return Bytes.wrap(value);
         }
-        return signedKey;
+        if (critical && !oid.equals(BASIC_CONSTRAINTS) && !(oid.equals(KEY_USAGE) && permitsSigning(value))) {
+            throw new CertificateRefused(
+                    "critical-extension", "the certificate has an unknown critical extension: " + oid);
+        }
+        return null;
     }
 
     /** Returns whether a key usage extension permits signing handshakes. */
     private static boolean permitsSigning(byte[] keyUsage) {
-        return (Der.as(ASN1BitString.class, Der.parse(keyUsage)).intValue() & KeyUsage.digitalSignature) != 0;
+        DerReader in = DerReader.of(keyUsage);
+        byte[] bits = in.content(DerReader.BIT_STRING);
+        in.finish();
+        return bits.length >= 2 && (bits[1] & DIGITAL_SIGNATURE) != 0;
     }
 
     private static PublicKey hostKey(Parts parts) throws CertificateRefused {
         PublicKey hostKey;
         byte[] signature;
         try {
-            ASN1Encodable[] pair = Der.fields(Der.parse(parts.signedKey()), 2);
-            hostKey = PublicKey.of(
-                    Bytes.wrap(Der.as(ASN1OctetString.class, pair[0]).getOctets()));
-            signature = Der.as(ASN1OctetString.class, pair[1]).getOctets();
+            DerReader outer = DerReader.of(parts.signedKey().backingArray());
+            DerReader pair = outer.enter(DerReader.SEQUENCE);
+            outer.finish();
+            hostKey = PublicKey.of(Bytes.wrap(pair.content(DerReader.OCTET_STRING)));
+            signature = pair.content(DerReader.OCTET_STRING);
+            pair.finish();
         } catch (IllegalArgumentException malformed) {
             throw new CertificateRefused("bad-extension", String.valueOf(malformed.getMessage()));
         }
-        if (!hostKey.verify(HostCertificate.signedByHost(parts.keyInfo()), signature)) {
+        byte[] signed =
+                Bytes.concat(HostCertificate.SIGNATURE_PREFIX, parts.spki()).backingArray();
+        if (!hostKey.verify(signed, signature)) {
             throw new CertificateRefused("bad-signature", hostKey.explainVerifyFailure("the certificate's key"));
         }
         return hostKey;
@@ -182,23 +258,7 @@ public final class RemoteCertificate {
      * @throws CertificateRefused with the code {@code certificate-early} or {@code certificate-expired}
      */
     public void requireValid(long epochMs) throws CertificateRefused {
-        require(validity, epochMs);
-    }
-
-    private static void require(Validity validity, long epochMs) throws CertificateRefused {
-        LocalDateTime now = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC);
-        if (now.isBefore(validity.notBefore())) {
-            throw new CertificateRefused(
-                    CloseCode.CERTIFICATE_EARLY.code,
-                    "the certificate is valid from " + validity.notBefore() + ", but it is " + now
-                            + " by this machine's clock");
-        }
-        if (now.isAfter(validity.notAfter())) {
-            throw new CertificateRefused(
-                    CloseCode.CERTIFICATE_EXPIRED.code,
-                    "the certificate was valid until " + validity.notAfter() + ", but it is " + now
-                            + " by this machine's clock");
-        }
+        validity.require(epochMs);
     }
 
     /** Returns the host key that signed the certificate's key. */

@@ -1,19 +1,17 @@
 package dev.starling.internal.core.crypto;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.util.DerReader;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Signature;
-import java.security.spec.MGF1ParameterSpec;
-import java.security.spec.PSSParameterSpec;
 import java.security.spec.RSAPublicKeySpec;
-import org.bouncycastle.asn1.ASN1Encodable;
-import org.bouncycastle.asn1.ASN1Integer;
 
 /**
- * Verifies RSA signatures with keys given as a DER SubjectPublicKeyInfo. The key size is checked before any arithmetic, because a huge
- * modulus is a denial-of-service attack (CVE-2023-39533).
+ * Verifies RSA signatures (PKCS #1 v1.5, SHA-256) with keys given as a DER SubjectPublicKeyInfo. The key size is
+ * checked from the DER lengths before any arithmetic, because a huge modulus is a denial-of-service attack
+ * (CVE-2023-39533).
  */
 public final class Rsa {
     /** The minimum modulus size, in bits. */
@@ -22,33 +20,31 @@ public final class Rsa {
     /** The maximum modulus size, in bits. */
     static final int MODULUS_BITS_MAX = 8192;
 
-    /** Larger exponents only slow down verification. Go also rejects them. */
-    private static final int EXPONENT_BITS_MAX = 31;
+    /** The largest accepted key has about 1,100 bytes. */
+    private static final int LENGTH_BYTES_MAX = 2;
+
+    /** SEQUENCE {OID rsaEncryption, NULL}. */
+    private static final Bytes ALGORITHM = Bytes.fromHex("300d06092a864886f70d0101010500");
+    /** Exponents above 31 bits only slow down verification. Go also rejects them. */
+    private static final int EXPONENT_BYTES_MAX = 4;
 
     private Rsa() {}
 
-    /** Verifies a signature in PKCS #1 v1.5 with SHA-256. Returns false if the key or the signature is malformed. */
+    /** Verifies a signature of {@code message}. Returns false if the key or the signature is malformed. */
     public static boolean verify(Bytes key, byte[] message, byte[] signature) {
-        return verify(key, SignatureScheme.RSA_PKCS1_SHA256, message, signature);
-    }
-
-    /** Verifies a signature. Returns false if the key or the signature is malformed, or if the scheme is not one of RSA. */
-    static boolean verify(Bytes key, SignatureScheme scheme, byte[] message, byte[] signature) {
+        if (signature.length > MODULUS_BITS_MAX / 8) {
+            return false;
+        }
         try {
-            Signature verifier = switch (scheme) {
-                case RSA_PKCS1_SHA256 -> verifier("SHA256withRSA");
-                case RSA_PKCS1_SHA384 -> verifier("SHA384withRSA");
-                case RSA_PKCS1_SHA512 -> verifier("SHA512withRSA");
-                case RSA_PSS_RSAE_SHA256 -> pssVerifier("SHA-256", 32);
-                case RSA_PSS_RSAE_SHA384 -> pssVerifier("SHA-384", 48);
-                case RSA_PSS_RSAE_SHA512 -> pssVerifier("SHA-512", 64);
-                case ED25519, ECDSA_SECP256R1_SHA256, ECDSA_SECP384R1_SHA384 -> null;
-            };
-            if (verifier == null || signature.length > MODULUS_BITS_MAX / 8) {
+            RSAPublicKeySpec spec = spec(key);
+            java.security.PublicKey canonical =
+                    KeyFactory.getInstance("RSA", JdkCrypto.RSA_PROVIDER).generatePublic(spec);
+            if (!Bytes.wrap(canonical.getEncoded()).equals(key)) {
+                // Reject non-minimal integers, which are invalid DER and would be a second encoding of the same key.
                 return false;
             }
-            verifier.initVerify(
-                    KeyFactory.getInstance("RSA", JdkCrypto.RSA_PROVIDER).generatePublic(spec(key)));
+            Signature verifier = Signature.getInstance("SHA256withRSA", JdkCrypto.RSA_PROVIDER);
+            verifier.initVerify(canonical);
             verifier.update(message);
             return verifier.verify(signature);
         } catch (GeneralSecurityException | IllegalArgumentException | ArithmeticException malformed) {
@@ -56,20 +52,14 @@ public final class Rsa {
         }
     }
 
-    private static Signature verifier(String algorithm) throws GeneralSecurityException {
-        return Signature.getInstance(algorithm, JdkCrypto.RSA_PROVIDER);
-    }
-
-    private static Signature pssVerifier(String hash, int saltBytes) throws GeneralSecurityException {
-        Signature verifier = verifier("RSASSA-PSS");
-        verifier.setParameter(new PSSParameterSpec(
-                hash, "MGF1", new MGF1ParameterSpec(hash), saltBytes, PSSParameterSpec.TRAILER_FIELD_BC));
-        return verifier;
-    }
-
     /** Returns whether {@code key} is well formed and has an accepted size. */
     static boolean accepts(Bytes key) {
-        return rejectionReason(key).isEmpty();
+        try {
+            spec(key);
+            return true;
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
     }
 
     /** Returns the reason why {@code key} is rejected, or an empty string if it is accepted. */
@@ -82,23 +72,45 @@ public final class Rsa {
         }
     }
 
-    private static RSAPublicKeySpec spec(Bytes info) {
-        byte[] key = KeyAlgorithm.RSA.unwrap(Der.parse(info.backingArray()));
-        if (key == null) {
+    private static RSAPublicKeySpec spec(Bytes key) {
+        DerReader info = onlySequence(key.backingArray());
+        if (!Bytes.wrap(info.element(DerReader.SEQUENCE)).equals(ALGORITHM)) {
             throw new IllegalArgumentException("not an RSA key");
         }
-        ASN1Encodable[] numbers = Der.fields(Der.parse(key), 2);
-        BigInteger modulus = Der.as(ASN1Integer.class, numbers[0]).getValue();
-        BigInteger exponent = Der.as(ASN1Integer.class, numbers[1]).getValue();
-        if (modulus.signum() <= 0 || exponent.signum() <= 0) {
-            throw new IllegalArgumentException("the modulus or the exponent is not positive");
+        DerReader numbers = onlySequence(info.bits());
+        info.finish();
+        byte[] modulus = numbers.content(DerReader.INTEGER);
+        requireModulus(modulus);
+        byte[] exponentBytes = numbers.content(DerReader.INTEGER);
+        numbers.finish();
+        if (exponentBytes.length == 0 || exponentBytes.length > EXPONENT_BYTES_MAX) {
+            throw new IllegalArgumentException("an exponent of " + exponentBytes.length + " bytes");
         }
-        if (modulus.bitLength() < MODULUS_BITS_MIN || modulus.bitLength() > MODULUS_BITS_MAX) {
-            throw new IllegalArgumentException("a modulus of " + modulus.bitLength() + " bits");
+        BigInteger exponent = new BigInteger(exponentBytes);
+        if (exponent.signum() <= 0) {
+            throw new IllegalArgumentException("the exponent is not positive");
         }
-        if (exponent.bitLength() > EXPONENT_BITS_MAX) {
-            throw new IllegalArgumentException("an exponent of " + exponent.bitLength() + " bits");
+        return new RSAPublicKeySpec(new BigInteger(modulus), exponent);
+    }
+
+    /** Checks the size of the modulus from the position of its highest bit. */
+    private static void requireModulus(byte[] modulus) {
+        if (modulus.length == 0) {
+            throw new IllegalArgumentException("the modulus is empty");
         }
-        return new RSAPublicKeySpec(modulus, exponent);
+        boolean sign = modulus.length > 1 && modulus[0] == 0;
+        int high = sign ? modulus[1] & 0xff : modulus[0];
+        int bits = (modulus.length - (sign ? 2 : 1)) * 8 + Integer.SIZE - Integer.numberOfLeadingZeros(high);
+        if (high <= 0 || bits < MODULUS_BITS_MIN || bits > MODULUS_BITS_MAX) {
+            throw new IllegalArgumentException("a modulus of " + bits + " bits");
+        }
+    }
+
+    /** Enters a SEQUENCE that must fill the whole array. */
+    private static DerReader onlySequence(byte[] der) {
+        DerReader whole = DerReader.withPaddedLengths(der, LENGTH_BYTES_MAX);
+        DerReader content = whole.enter(DerReader.SEQUENCE);
+        whole.finish();
+        return content;
     }
 }

@@ -25,6 +25,10 @@ public final class X25519 {
     }
 
     static byte[] computePublicKey(byte[] secret) {
+        byte[] fromJdk = DeferredBouncyCastle.useJdkCurve() ? JdkAlgorithms.x25519PublicKey(secret) : null;
+        if (fromJdk != null) {
+            return fromJdk;
+        }
         byte[] publicKey = new byte[KEY_BYTES];
         org.bouncycastle.math.ec.rfc7748.X25519.scalarMultBase(secret, 0, publicKey, 0);
         return publicKey;
@@ -49,10 +53,14 @@ public final class X25519 {
     }
 
     static boolean computeAgreement(byte[] secret, byte[] peerPublic, byte[] out32) {
-        NativeCurves chosen = NativeCurves.chosen();
-        return chosen != null
-                ? chosen.tryAgree(secret, peerPublic, out32)
-                : org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
+        byte[] fromJdk = DeferredBouncyCastle.useJdkCurve() ? JdkAlgorithms.agree(secret, peerPublic) : null;
+        if (fromJdk != null) {
+            System.arraycopy(fromJdk, 0, out32, 0, KEY_BYTES);
+            return true;
+        }
+        NativeCurves fast = NativeCurves.forOperation();
+        return (fast != null && fast.tryAgree(secret, peerPublic, out32))
+                || org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
     }
 
     /**

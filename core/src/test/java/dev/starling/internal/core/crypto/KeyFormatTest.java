@@ -120,7 +120,7 @@ final class KeyFormatTest {
         assertThat(KeyFormat.decode(der)).isEqualTo(decode(RFC_8410));
         der[der.length - 35] ^= 1;
         refused(der, "damaged, or not an Ed25519 key");
-        refused(Bytes.fromHex("3014020100300806062a864886f70d0405aabbccddee").toArray(), "algorithm is not Ed25519");
+        refused(Bytes.fromHex("3014020100300806032a864886f70d0405aabbccddee").toArray(), "algorithm is not Ed25519");
     }
 
     @Test

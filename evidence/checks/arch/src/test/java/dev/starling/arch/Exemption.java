@@ -55,7 +55,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
             new Exemption(
                     "internal.core.crypto.NativeCurves",
                     Forbidden.THREADS,
-                    "all threads share the checked keys; no outcome depends on them"),
+                    "all threads share a count and checked keys: no outcome depends on either"),
             new Exemption(
                     "cli.host.StreamPipe",
                     Forbidden.EXECUTORS,
@@ -104,6 +104,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "internal.core.crypto.BouncyCastle",
                     Forbidden.OWN_RANDOMNESS,
                     "only clears thread-local parameters in the class that also supplies random numbers"),
+            new Exemption(
+                    "internal.core.crypto.JdkAlgorithms",
+                    Forbidden.OWN_RANDOMNESS,
+                    "passes its caller's seed to the JDK in the form of a SecureRandom"),
             new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
             new Exemption(
                     "internal.host.store",

@@ -1,8 +1,10 @@
 package dev.starling.internal.host.peer;
 
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.peer.PeerException;
 import java.security.CodeSource;
+import org.jspecify.annotations.Nullable;
 
 /** Checks BouncyCastle's version before a peer starts, because an old one would otherwise fail much later and on another thread. */
 final class BouncyCastleCheck {
@@ -11,12 +13,28 @@ final class BouncyCastleCheck {
     private BouncyCastleCheck() {}
 
     /**
+     * Recognizes Maven's file names from 1.84 on. Unlike loading a class, this does not make the JVM verify the jar's signature.
+     *
+     * @param loader null for the boot class path, which a Java agent may use
+     */
+    static boolean hasRecentJarName(@Nullable ClassLoader loader) {
+        String file = FIELD_CLASS.replace('.', '/') + ".class";
+        return loader != null
+                && String.valueOf(loader.getResource(file))
+                        .matches(".*bcprov-jdk18on-1\\.(8[4-9]|9\\d|\\d{3})[.\\d]*\\.jar!.*");
+    }
+
+    /**
      * Rejects a BouncyCastle older than 1.84, which another framework may have put on the class path. Its artifact has had several names,
      * so a build can keep two versions.
      *
      * @throws PeerException with UNSUPPORTED
      */
     static void run() {
+        if (DeferredBouncyCastle.isActive() && hasRecentJarName(Identity.class.getClassLoader())) {
+            return;
+        }
+        DeferredBouncyCastle.end();
         Class<?> field = null;
         try {
             field = Class.forName(FIELD_CLASS, false, Identity.class.getClassLoader());

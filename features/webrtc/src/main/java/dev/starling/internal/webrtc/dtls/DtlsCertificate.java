@@ -4,9 +4,9 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.crypto.P256;
-import dev.starling.internal.core.crypto.X509;
+import dev.starling.internal.libp2p.security.struct.TlsStructWriter;
 import java.nio.ByteBuffer;
-import java.time.LocalDateTime;
+import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
@@ -14,21 +14,33 @@ import java.util.random.RandomGenerator;
  * so the name and the validity period are constant. Instances are immutable.
  */
 public final class DtlsCertificate {
+    private static final int SEQUENCE = 0x30;
+    private static final int BIT_STRING = 0x03;
     private static final int SERIAL_BYTES = 8;
+    private static final String ECDSA_WITH_SHA256 = "300a06082a8648ce3d040302";
+    /** The distinguished name {@code CN=WebRTC}, which Chromium also uses. */
+    private static final String NAME = "3011310f300d06035504030c06576562525443";
+    /** From 2020-01-01 (UTCTime) to 9999-12-31 (GeneralizedTime), which means no expiry (RFC 5280 §4.1.2.5). */
+    private static final String VALIDITY = "3020170d3230303130313030303030305a180f39393939313233313233353935395a";
 
-    /** Chromium uses the same common name. */
-    private static final String NAME = "WebRTC";
-
-    /** This end means no expiry (RFC 5280 §4.1.2.5). */
-    private static final X509.Validity VALIDITY =
-            new X509.Validity(LocalDateTime.of(2020, 1, 1, 0, 0), LocalDateTime.of(9999, 12, 31, 23, 59, 59));
+    private static final String P256_KEY_PREFIX = "3059301306072a8648ce3d020106082a8648ce3d030107034200";
+    private static final String VERSION_3_AND_SERIAL_TAG = "a0030201020208";
 
     private final P256 key;
     private final Bytes der;
 
     private DtlsCertificate(P256 key) {
         this.key = key;
-        der = X509.selfSigned(key, SERIAL_BYTES, NAME, VALIDITY);
+        byte[] serial = Arrays.copyOf(Hashes.sha256(key.point().backingArray()), SERIAL_BYTES);
+        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
+        Bytes signed = element(
+                SEQUENCE,
+                Bytes.fromHex(VERSION_3_AND_SERIAL_TAG),
+                Bytes.wrap(serial),
+                Bytes.fromHex(ECDSA_WITH_SHA256 + NAME + VALIDITY + NAME + P256_KEY_PREFIX),
+                key.point());
+        Bytes signature = element(BIT_STRING, Bytes.of((byte) 0), Bytes.wrap(key.sign(signed.backingArray())));
+        der = element(SEQUENCE, signed, Bytes.fromHex(ECDSA_WITH_SHA256), signature);
     }
 
     /** Creates a certificate with a new key. */
@@ -66,6 +78,16 @@ public final class DtlsCertificate {
             nextBytes(bytes);
             return ByteBuffer.wrap(bytes).getLong();
         }
+    }
+
+    private static Bytes element(int tag, Bytes... parts) {
+        byte[] content = Bytes.concat(parts).backingArray();
+        TlsStructWriter out = new TlsStructWriter().number(1, tag);
+        int lengthBytes = content.length < 0x100 ? 1 : 2;
+        if (content.length >= 0x80) {
+            out.number(1, 0x80 | lengthBytes);
+        }
+        return Bytes.wrap(out.opaque(lengthBytes, content).toArray());
     }
 
     /** Returns the SHA-256 fingerprint. */

@@ -1,8 +1,9 @@
 package dev.starling.internal.webrtc.dtls;
 
+import dev.starling.core.Bytes;
 import dev.starling.identity.KeyType;
 import dev.starling.identity.PublicKey;
-import dev.starling.internal.core.crypto.X509;
+import dev.starling.internal.core.util.DerReader;
 import java.util.List;
 
 /** The public key in the remote peer's certificate. The rest of the certificate has no meaning in WebRTC. */
@@ -12,20 +13,31 @@ record RemoteKey(PublicKey key, int scheme) {
     /** The signature schemes that {@link #verify} accepts. */
     static final List<Integer> SCHEMES = List.of(ECDSA_SHA256, RSA_PKCS1_SHA256);
 
+    private static final int VERSION_TAG = 0xa0;
+    /** The serial number, the algorithm, the issuer, the validity and the subject (RFC 5280 §4.1). */
+    private static final int FIELDS_BEFORE_KEY = 5;
+
+    private static final Bytes EC_OID = Bytes.fromHex("06072a8648ce3d0201");
+    private static final Bytes RSA_OID = Bytes.fromHex("06092a864886f70d010101");
+
     static RemoteKey of(byte[] certificate) throws DtlsException {
-        X509.SubjectKey found;
+        byte[] info;
+        Bytes oid;
         try {
-            found = X509.subjectKey(certificate);
+            info = subjectPublicKeyInfo(certificate);
+            DerReader algorithm = enter(enter(reader(info)));
+            oid = Bytes.wrap(algorithm.element(algorithm.nextTag()));
         } catch (IllegalArgumentException e) {
             throw DtlsException.malformed("the remote certificate is not in DER: " + e.getMessage());
         }
-        KeyType type = found.type();
-        if (type == null) {
-            throw unsupported("it has another algorithm");
+        boolean ecdsa = oid.equals(EC_OID);
+        if (!ecdsa && !oid.equals(RSA_OID)) {
+            throw unsupported("its algorithm is " + oid.hex());
         }
         try {
             return new RemoteKey(
-                    new PublicKey(type, found.der()), type == KeyType.ECDSA ? ECDSA_SHA256 : RSA_PKCS1_SHA256);
+                    new PublicKey(ecdsa ? KeyType.ECDSA : KeyType.RSA, Bytes.wrap(info)),
+                    ecdsa ? ECDSA_SHA256 : RSA_PKCS1_SHA256);
         } catch (IllegalArgumentException e) {
             throw unsupported(String.valueOf(e.getMessage()));
         }
@@ -36,6 +48,24 @@ record RemoteKey(PublicKey key, int scheme) {
                 DtlsException.UNSUPPORTED_CERTIFICATE,
                 "dtls-unsupported",
                 "the key of the remote certificate is not a usable ECDSA or RSA key: " + reason);
+    }
+
+    private static byte[] subjectPublicKeyInfo(byte[] certificate) {
+        DerReader fields = enter(enter(reader(certificate)));
+        for (int i = fields.isNext(VERSION_TAG) ? -1 : 0; i < FIELDS_BEFORE_KEY; i++) {
+            enter(fields);
+        }
+        return fields.element(fields.nextTag());
+    }
+
+    /** A fingerprint authenticates the certificate's bytes, so their encoding need not be unique. */
+    private static DerReader reader(byte[] der) {
+        return DerReader.withPaddedLengths(der, DerReader.LENGTH_BYTES_MAX);
+    }
+
+    /** Returns the content of the next element, whatever its tag. */
+    private static DerReader enter(DerReader in) {
+        return in.enter(in.nextTag());
     }
 
     /** Reads the digitally-signed structure that ends a message (RFC 5246 §4.7), and verifies it. */

@@ -1,5 +1,6 @@
 package dev.starling.internal.simulator.handler;
 
+import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.internal.core.crypto.simulation.SimulationScope;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.simulator.step.Step;
@@ -22,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * is deterministic. A watchdog detects code that blocks outside the simulator and reports its stack trace.
  */
 public final class HandlerScheduler {
+    static {
+        // A schedule must not depend on how many curve operations the process has performed before.
+        DeferredBouncyCastle.end();
+    }
+
     /** Has the turn between the end of a loop's own thread and the return of its driver. It never starts. */
     private static final Thread NOBODY = Thread.ofVirtual().unstarted(() -> {});
 
