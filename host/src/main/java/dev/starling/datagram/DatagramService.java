@@ -4,7 +4,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.liveness.Liveness;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.datagram.DatagramDrop;
 import dev.starling.internal.libp2p.datagram.FlowCodec;
@@ -53,7 +52,7 @@ final class DatagramService implements HostProtocol {
         this.protocol = protocol;
         this.maxDelayNs = maxDelayNs;
         streamProtocol = FlowCodec.streamProtocol(protocol);
-        memory = new SocketMemory(HeapBudgets.of(host).get(HeapBudgets.Use.DATAGRAMS));
+        memory = new SocketMemory(InternalHost.of(host).budgets().get(HeapBudgets.Use.DATAGRAMS));
         received = new ReceiveQueue(host, memory, this::countDrop);
     }
 
@@ -128,9 +127,7 @@ final class DatagramService implements HostProtocol {
 
     private @Nullable Route routeOrNull(PeerId to) {
         if (routes.size() >= PEERS_MAX && !routes.containsKey(to)) {
-            LimitLog.report(
-                    host,
-                    new Limit(
+            InternalHost.of(host).reached(new Limit(
                             "datagram-peers",
                             "refused the datagrams of another peer on " + protocol,
                             PEERS_MAX + " peers of one socket",

@@ -13,7 +13,6 @@ import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.libp2p.kad.KadInput;
@@ -234,7 +233,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         host.incrementCounter(counter);
         Limit limit = limits.get(counter);
         if (limit != null) {
-            ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
+            InternalHost.of(host).problems().limits().reached(limit, host.eventLoop().nowNs());
         }
     }
 

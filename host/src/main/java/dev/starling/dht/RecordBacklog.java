@@ -1,5 +1,6 @@
 package dev.starling.dht;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.peer.protocol.ProtocolHost;
 
@@ -14,7 +15,7 @@ final class RecordBacklog implements Linger.Backlog {
 
     /** Makes the peer's close wait for a query, and returns the query. */
     static <T> DhtQuery<T> track(ProtocolHost host, DhtQuery<T> query) {
-        Linger linger = Linger.of(host);
+        Linger linger = InternalHost.of(host).linger();
         RecordBacklog backlog = new RecordBacklog();
         linger.add(query, "DHT record", "", backlog);
         var unused = query.result().toCompletionStage().whenComplete((nodes, failure) -> {

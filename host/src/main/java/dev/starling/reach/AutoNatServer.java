@@ -2,6 +2,7 @@ package dev.starling.reach;
 
 import static dev.starling.internal.core.util.Nanos.MINUTE;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -10,7 +11,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.collections.RateTable;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.libp2p.autonat.AutoNatV1Stream;
 import dev.starling.internal.libp2p.autonat.DialBackOrder;
@@ -120,7 +120,7 @@ final class AutoNatServer implements HostProtocol {
         if (inFlightByAddress.getOrDefault(holder(client), 0) < DefaultResourceLimits.DIAL_BACKS_MAX - inFlightTotal) {
             return true;
         }
-        LimitLog.report(host(), CONCURRENT);
+        InternalHost.of(host()).reached(CONCURRENT);
         return false;
     }
 

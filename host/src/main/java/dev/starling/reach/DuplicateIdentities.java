@@ -6,8 +6,6 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.DuplicateReports;
-import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.relay.RelayCodec;
@@ -84,7 +82,7 @@ final class DuplicateIdentities implements DuplicateReports {
     // ---- a process that is asked
 
     private Optional<InstanceClaim> respond(PeerId witness, InstanceClaim request) {
-        if (InFlight.of(host()).isDraining()) {
+        if (InternalHost.of(host()).inFlight().isDraining()) {
             return Optional.empty();
         }
         Bytes own = instance();
@@ -187,7 +185,7 @@ final class DuplicateIdentities implements DuplicateReports {
     }
 
     private void warn(String finding) {
-        ProblemLog.of(host()).alert(finding + ADVICE);
+        InternalHost.of(host()).problems().alert(finding + ADVICE);
     }
 
     private long nowNs() {

@@ -1,12 +1,12 @@
 package dev.starling.reach;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.RelayLimits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.text.SettingHint;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.libp2p.relay.RelayBook;
 import dev.starling.internal.libp2p.relay.RelayStatus;
@@ -74,7 +74,7 @@ final class RelayAdmission {
     }
 
     private void report(Limit limit) {
-        LimitLog.report(host.get(), limit);
+        InternalHost.of(host.get()).reached(limit);
     }
 
     RelayStatus reserve(HostConnection client, RelayLimits limits) {

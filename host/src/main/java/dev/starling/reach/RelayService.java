@@ -3,6 +3,7 @@ package dev.starling.reach;
 import static dev.starling.internal.core.util.Nanos.SECOND;
 import static dev.starling.reach.RelayAdmission.ip;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.Refusal;
 import dev.starling.config.RelayLimits;
@@ -348,7 +349,7 @@ public final class RelayService implements HostProtocol {
 
         /** Handles a circuit request. Runs on the host's event loop. */
         private void connect(PeerId wanted) {
-            RelayStatus status = InFlight.of(host()).isDraining()
+            RelayStatus status = InternalHost.of(host()).inFlight().isDraining()
                     ? RelayStatus.RESOURCE_LIMIT_EXCEEDED
                     : admission.open(connection, wanted, limits);
             if (status != RelayStatus.OK) {
@@ -489,7 +490,7 @@ public final class RelayService implements HostProtocol {
             from = hop.connection.remote();
             this.to = to;
             carried.add(this);
-            InFlight all = InFlight.of(host());
+            InFlight all = InternalHost.of(host()).inFlight();
             work = all.begin(new CutOff(RelayCodec.HOP.protocol(), Optional.of(from), false), hop::reset)
                     .idleWhile(() -> all.drainsWith(from) || all.drainsWith(to) || isIdle());
         }

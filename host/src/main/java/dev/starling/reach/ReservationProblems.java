@@ -2,9 +2,9 @@ package dev.starling.reach;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.Problem;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.problems.TimedProblem;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ final class ReservationProblems {
 
         Entry(Supplier<String> recovery) {
             problem = new TimedProblem(
-                    host.eventLoop(), new Problem(ProblemLog.of(host), GRACE_NS, this::warning, recovery));
+                    host.eventLoop(), new Problem(InternalHost.of(host).problems(), GRACE_NS, this::warning, recovery));
         }
 
         private String warning() {

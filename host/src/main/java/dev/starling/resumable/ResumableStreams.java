@@ -1,8 +1,8 @@
 package dev.starling.resumable;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.libp2p.StreamExceptions;
 import dev.starling.internal.host.serving.DrainableHandler;
-import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.resume.ResumeCodec;
 import dev.starling.internal.libp2p.resume.ResumeMachine;
@@ -74,7 +74,7 @@ public final class ResumableStreams {
         if (timeoutNs == 0) {
             return peer.handle(protocol, handler);
         }
-        DrainableHandler drainable = DrainableHandler.of(host, handler);
+        DrainableHandler drainable = DrainableHandler.of(host, InternalHost.of(host).inFlight(), handler);
         // The resumable variant comes first, so that no identify message lists only the ordinary one.
         Subscription resumable = host.add(new HostProtocol() {
             @Override
@@ -124,8 +124,8 @@ public final class ResumableStreams {
         Pending<Optional<ResumingStream>> opened = service.open(carrying, protocol, timeoutNs, announced);
         Optional<ResumingStream> stream = await(opened, protocol, openTimeout);
         if (stream.isPresent()) {
-            InFlight.of(host).opened(stream.get());
-            return InFlight.of(host).claim(stream.get());
+            InternalHost.of(host).inFlight().opened(stream.get(), stream.get().outgoing());
+            return InternalHost.of(host).inFlight().claim(stream.get());
         }
         Duration left = openTimeout.minusNanos(host.eventLoop().nowNs() - beganNs);
         // A carrier that was lost with its connection, or by a reset, does not show that the remote peer lacks

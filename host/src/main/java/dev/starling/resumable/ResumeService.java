@@ -5,7 +5,6 @@ import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.stream.StreamOwner;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.serving.StreamRetirement;
 import dev.starling.internal.host.spi.InternalHost;
@@ -56,7 +55,7 @@ final class ResumeService implements StreamOwner, StreamRetirement {
     }
 
     HeapBudgets budgets() {
-        return HeapBudgets.of(host);
+        return InternalHost.of(host).budgets();
     }
 
     void count(String event) {
@@ -69,7 +68,7 @@ final class ResumeService implements StreamOwner, StreamRetirement {
 
     void streamEvicted() {
         count("stream-evicted");
-        LimitLog.report(host, MemoryLimits.stalledStream(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS)));
+        InternalHost.of(host).reached(MemoryLimits.stalledStream(InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS)));
     }
 
     void listenerFailed(RuntimeException cause) {
@@ -136,7 +135,7 @@ final class ResumeService implements StreamOwner, StreamRetirement {
 
     private boolean makeRoom(StreamKey key) {
         if (!streams.hasRoomFor(key.remote())) {
-            LimitLog.report(host, streams.limitFor(key.remote()));
+            InternalHost.of(host).reached(streams.limitFor(key.remote()));
             streams.victimFor(key.remote()).ifPresent(victim -> {
                 count("resume-evicted");
                 victim.abandon(new PeerException(

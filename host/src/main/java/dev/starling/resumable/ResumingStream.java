@@ -9,7 +9,7 @@ import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.OutgoingMessage;
 import dev.starling.internal.host.flow.StreamUsage;
 import dev.starling.internal.host.libp2p.StreamExceptions;
-import dev.starling.internal.host.libp2p.stream.ApplicationStream;
+import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.libp2p.stream.InFlightWrites;
 import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
 import dev.starling.internal.host.spi.InternalConnection;

@@ -91,7 +91,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     GossipService(ProtocolHost host, GossipConfig config) {
         this.host = host;
         this.config = config;
-        linger = Linger.of(host);
+        linger = InternalHost.of(host).linger();
         observers = InternalHost.of(host).observers();
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);

@@ -10,7 +10,6 @@ import dev.starling.identity.SignedEnvelope;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.libp2p.identify.PeerRecordCache;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.gossipsub.GossipVersion;
@@ -345,7 +344,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
                     "the rendezvous point " + point.connection.remote() + " refused a request for a topic",
                     "reached there while this peer has " + point.session.registrations() + " registrations",
                     "raise the limit that the point's log names, or upgrade a seed that allows only 32");
-            ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
+            InternalHost.of(host).problems().limits().reached(limit, host.eventLoop().nowNs());
         }
     }
 

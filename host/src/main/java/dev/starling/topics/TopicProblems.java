@@ -2,9 +2,9 @@ package dev.starling.topics;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.Problem;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.problems.TimedProblem;
 import dev.starling.internal.host.problems.WarningQuota;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -25,14 +25,14 @@ final class TopicProblems {
     TopicProblems(ProtocolHost host, TopicPeerFinder finder) {
         this.host = host;
         this.finder = finder;
-        quota = new WarningQuota(ProblemLog.of(host), "topics without peers");
+        quota = new WarningQuota(InternalHost.of(host).problems(), "topics without peers");
     }
 
     /** Starts to watch a topic, which the log calls {@code label}. */
     void watch(String topic, String label) {
         forget(topic);
         Problem problem = new Problem(
-                ProblemLog.of(host),
+                InternalHost.of(host).problems(),
                 GRACE_NS,
                 () -> label + " has no peers, because " + cause(topic),
                 () -> label + " has peers now");

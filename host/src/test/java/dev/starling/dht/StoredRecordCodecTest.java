@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.store.MemoryProtocolStore;
+import dev.starling.internal.host.spi.MemoryProtocolStore;
 import dev.starling.internal.libp2p.kad.Left;
 import dev.starling.internal.libp2p.kad.wire.KadCodec;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;

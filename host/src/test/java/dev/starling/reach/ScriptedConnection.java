@@ -5,7 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.WaitPoint;
-import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;

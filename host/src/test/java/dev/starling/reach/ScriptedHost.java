@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.internal.host.problems.Limit;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
@@ -134,6 +135,10 @@ final class ScriptedHost {
             case "bootstrap" -> bootstrapPeers.stream().map(Multiaddr::of).toList();
             case "isBootstrapPeer" -> bootstrapPeers.contains((PeerId) arguments[0]);
             case "problems" -> new ProblemLog((level, message) -> logged.add(message));
+            case "reached" -> {
+                new ProblemLog((level, message) -> logged.add(message)).limits().reached((Limit) arguments[0], loop.nowNs());
+                yield null;
+            }
             case "listenIp" -> ListenIp.NONE;
             case "bootstrapProblem" -> Optional.empty();
             case "hide", "withdraw", "onBootstrapRelayLost", "onNetworkChange" -> null;

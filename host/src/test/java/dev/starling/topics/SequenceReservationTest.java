@@ -4,7 +4,7 @@ import static dev.starling.internal.core.util.Nanos.MS;
 import static dev.starling.internal.core.util.Nanos.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.store.MemoryProtocolStore;
+import dev.starling.internal.host.spi.MemoryProtocolStore;
 import dev.starling.peer.ProtocolStore;
 import org.junit.jupiter.api.Test;
 

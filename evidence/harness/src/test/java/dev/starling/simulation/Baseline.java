@@ -2,7 +2,7 @@ package dev.starling.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.peer.Peer;
@@ -121,7 +121,7 @@ final class Baseline {
         Accounts.close(world, () -> {
             // A peer leaves the world before it waits for the task of its store, so the test does not wait for close to
             // return.
-            peers.forEach(peer -> world.spawn("close", Linger.disable(peer)::close));
+            peers.forEach(peer -> world.spawn("close", InternalPeer.withoutLinger(peer)::close));
             assertThat(world.runUntil(() -> peers.stream().noneMatch(world::contains), RELEASE))
                     .as("all peers have closed")
                     .isTrue();

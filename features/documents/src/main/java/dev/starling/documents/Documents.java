@@ -2,7 +2,6 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.MalformedUpdate;
-import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -109,7 +108,7 @@ public final class Documents {
         PeerState made = new PeerState(SharedResources.of(peer, host, random), peerStore);
         Documents documents = new Documents(peer, host, made);
         peer.handle(PROTOCOL, documents::answer);
-        InFlight.of(host).ignore(EphemeralStreams.PROTOCOL);
+        InternalHost.of(host).inFlight().ignore(EphemeralStreams.PROTOCOL);
         peer.handle(EphemeralStreams.PROTOCOL, documents::answerEphemeral);
         host.add(made);
         addRendezvousPoint(host);

@@ -2,6 +2,7 @@ package dev.starling.documents;
 
 import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
@@ -15,7 +16,6 @@ import dev.starling.internal.documents.rooms.RoomInput;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.DocumentProvider;
 import dev.starling.internal.documents.sync.StagedUpdate;
-import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -170,8 +170,8 @@ public final class OpenDocument implements AutoCloseable {
                 this::storeForLater,
                 host.store().isPresent(),
                 () -> !groups.isEmpty());
-        Linger.of(host).remove(topic);
-        Linger.of(host).add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
+        InternalHost.of(host).linger().remove(topic);
+        InternalHost.of(host).linger().add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
         // Replicas compare their states, which repairs a lost update.
         messages.onFailure(lost -> {});
@@ -712,7 +712,7 @@ public final class OpenDocument implements AutoCloseable {
     @Override
     public void close() {
         if (locked(any -> opened == 1 && !stopped)) {
-            Linger.of(host).await(List.of(this));
+            InternalHost.of(host).linger().await(List.of(this));
         }
         closeNow();
     }
@@ -720,7 +720,7 @@ public final class OpenDocument implements AutoCloseable {
     /** Releases the document without waiting, for a caller that holds a monitor. */
     void closeNow() {
         if (closed.test(this) && stop()) {
-            Linger.of(host).abandon(List.of(this));
+            InternalHost.of(host).linger().abandon(List.of(this));
             messages.close();
             topic.close();
         }

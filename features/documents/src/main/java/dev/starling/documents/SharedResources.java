@@ -1,5 +1,6 @@
 package dev.starling.documents;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -19,7 +20,7 @@ record SharedResources(
     private static final int HEAP_PARTS = 3;
 
     static SharedResources of(Peer peer, ProtocolHost host, HashRandom random) {
-        HeapBudgets budgets = HeapBudgets.of(host);
+        HeapBudgets budgets = InternalHost.of(host).budgets();
         return new SharedResources(
                 peer,
                 host,
@@ -37,11 +38,11 @@ record SharedResources(
 
     /** Returns the limit for {@link #documentsBytes}, the memory use of all open documents. */
     long documentsBytesMax() {
-        return HeapBudgets.of(host).heapBytes() / HEAP_PARTS;
+        return InternalHost.of(host).budgets().heapBytes() / HEAP_PARTS;
     }
 
     /** Returns the size of one document's updates that may wait in memory for the disk. */
     long queueBytesMax() {
-        return HeapBudgets.of(host).heapBytes() / 16;
+        return InternalHost.of(host).budgets().heapBytes() / 16;
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.documents;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
@@ -8,7 +9,6 @@ import dev.starling.internal.documents.rooms.RoomRefusal;
 import dev.starling.internal.documents.rooms.SignalInput;
 import dev.starling.internal.documents.rooms.SignalMachine;
 import dev.starling.internal.documents.rooms.SignalOutput;
-import dev.starling.internal.host.serving.Linger;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.topics.Gossip;
@@ -160,7 +160,7 @@ final class SignallingServer implements AutoCloseable {
             Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).backingArray()));
             Topic topic = gossip.topic("/starling/signalling/" + name.hex(), options -> options.warnIfAlone(false));
             // Signals have no value after their browsers have left.
-            Linger.of(host).remove(topic);
+            InternalHost.of(host).linger().remove(topic);
             // A browser whose signal is lost announces itself again.
             topic.subscribe(message -> onRemoteMessage(room, message.text())).onFailure(lost -> {});
             if (topics.isEmpty()) {

@@ -3,7 +3,7 @@ package dev.starling.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.host.store.MemoryProtocolStore;
+import dev.starling.internal.host.spi.MemoryProtocolStore;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
 package dev.starling.ipfs;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.internal.core.retry.Backoff;
 import dev.starling.internal.core.util.Nanos;
-import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.ipfs.ipld.Blocks;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.PeerException;
@@ -164,7 +164,7 @@ final class Announcer {
         }
         var query = table.startProviding(key);
         // A closed peer serves no blocks, so its close does not wait for the announcement.
-        Linger.of(host).remove(query);
+        InternalHost.of(host).linger().remove(query);
         return query;
     }
 

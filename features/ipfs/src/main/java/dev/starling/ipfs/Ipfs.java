@@ -1,12 +1,12 @@
 package dev.starling.ipfs;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.internal.ipfs.exchange.Exchange;
 import dev.starling.internal.ipfs.exchange.Routing;
@@ -85,7 +85,7 @@ public final class Ipfs {
 
     private Ipfs(ProtocolHost host, IpfsOptions options, Routing routing) {
         this.host = host;
-        store = options.openStore(HeapBudgets.of(host));
+        store = options.openStore(InternalHost.of(host).budgets());
         limits = options.dagLimits();
         timeout = options.blockTimeout();
         blocks = predecessor(host)

@@ -1,5 +1,6 @@
 package dev.starling.seed;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.TurnCredentials;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -13,9 +14,7 @@ import dev.starling.internal.host.bootstrap.NoticeBoard;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.host.listen.VirtualHost;
 import dev.starling.internal.host.netcheck.AddressScope;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.protocol.TextStreams;
-import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.http.address.HostAddresses;
 import dev.starling.internal.nat.turn.TurnServerMachine;
 import dev.starling.internal.nat.turn.TurnUsers;
@@ -144,7 +143,7 @@ final class SeedServices {
                     hasIpv6,
                     turnIp.map(this::turnMachine),
                     options,
-                    limit -> LimitLog.report(host.orElseThrow(), limit));
+                    limit -> InternalHost.of(host.orElseThrow()).reached(limit));
             int port = server.boundEndpoints().getFirst().port();
             stun = Optional.of(server);
             stunEndpoint = Optional.of(new Endpoint(ip, port));
@@ -255,7 +254,7 @@ final class SeedServices {
         Pending<Boolean> reported = host.pending();
         server.readCounters(counters -> {
             for (long i = 0; i < counters.getOrDefault("turn.allocations", 0L); i++) {
-                InFlight.of(host).report(new CutOff("TURN allocation", Optional.empty(), false));
+                InternalHost.of(host).inFlight().report(new CutOff("TURN allocation", Optional.empty(), false));
             }
             reported.complete(true);
         });

@@ -1,5 +1,6 @@
 package dev.starling.http;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.core.http.Head;
 import dev.starling.internal.core.http.HeadReader;
 import dev.starling.internal.core.http.HttpException;
@@ -9,7 +10,6 @@ import dev.starling.internal.host.http.BodyOutput;
 import dev.starling.internal.host.http.Exchange;
 import dev.starling.internal.host.http.ResponseHead;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.services.Deadline;
 import dev.starling.internal.services.Failures;
 import dev.starling.peer.PeerException;
@@ -118,9 +118,7 @@ final class ServerExchange {
     }
 
     private void reportSize(boolean ofHead) {
-        LimitLog.report(
-                host,
-                new Limit(
+        InternalHost.of(host).reached(new Limit(
                         "http-request-size",
                         "refused an HTTP request",
                         ofHead

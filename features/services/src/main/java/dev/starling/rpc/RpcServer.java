@@ -1,11 +1,11 @@
 package dev.starling.rpc;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.internal.services.Deadline;
@@ -46,9 +46,9 @@ final class RpcServer<Q, R> implements StreamHandler {
         this.allowed = allowed;
         this.handler = handler;
         callsMax = method.callsMax.orElse(CALLS_PER_CONNECTION
-                * DefaultSwarmConfig.inboundConnections(HeapBudgets.of(host).heapBytes()));
-        requests = HeapBudgets.of(host).get(HeapBudgets.Use.MESSAGES);
-        responses = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
+                * DefaultSwarmConfig.inboundConnections(InternalHost.of(host).budgets().heapBytes()));
+        requests = InternalHost.of(host).budgets().get(HeapBudgets.Use.MESSAGES);
+        responses = InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS);
     }
 
     @Override
@@ -209,7 +209,7 @@ final class RpcServer<Q, R> implements StreamHandler {
     }
 
     private void report(Limit limit) {
-        LimitLog.report(host, limit);
+        InternalHost.of(host).reached(limit);
     }
 
     /** Counts and returns one of the built-in errors. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.services.TwoPeers;
@@ -190,7 +191,7 @@ class RpcTest extends TwoPeers {
     @Test
     void a_server_without_memory_refuses_large_requests_and_serves_small_ones() {
         TEXT.serve(server, caller -> true, (request, call) -> "ok");
-        ByteBudget budget = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.MESSAGES);
+        ByteBudget budget = InternalHost.of(ProtocolHost.of(server)).budgets().get(HeapBudgets.Use.MESSAGES);
         try (ByteBudget.Lease all = budget.lease()) {
             all.resize(budget.limitBytes());
             assertError(RpcException.BUSY, () -> call("x".repeat(40_000)));
@@ -203,8 +204,8 @@ class RpcTest extends TwoPeers {
     @Test
     void a_response_that_is_being_read_outlasts_a_younger_stalled_backlog() {
         TEXT.serve(server, caller -> true, (request, call) -> "x".repeat(1_000_000));
-        ByteBudget budget = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.BACKLOGS);
-        ByteBudget buffers = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.BUFFERS);
+        ByteBudget budget = InternalHost.of(ProtocolHost.of(server)).budgets().get(HeapBudgets.Use.BACKLOGS);
+        ByteBudget buffers = InternalHost.of(ProtocolHost.of(server)).budgets().get(HeapBudgets.Use.BUFFERS);
         ByteBudget.Lease allBuffers = buffers.lease();
         allBuffers.resize(buffers.limitBytes() - buffers.usedBytes());
         Stream stream = client.open(address, TEXT.protocol);

@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.AllowList;
 import dev.starling.config.MailboxLimits;
 import dev.starling.config.Refusal;
@@ -10,7 +11,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.internal.core.text.SettingHint;
 import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.host.serving.ServiceMonitor;
@@ -164,9 +164,7 @@ public final class Mailboxes implements TextServer {
     }
 
     private void reportConnections(String effect) {
-        LimitLog.report(
-                host,
-                new Limit(
+        InternalHost.of(host).reached(new Limit(
                         "mailbox-connections",
                         effect,
                         connectionsMax == Integer.MAX_VALUE
@@ -178,9 +176,7 @@ public final class Mailboxes implements TextServer {
 
     private void reportStorage() {
         boolean tooMany = server.mailboxes() >= limits.mailboxes();
-        LimitLog.report(
-                host,
-                tooMany
+        InternalHost.of(host).reached(tooMany
                         ? new Limit(
                                 "mailboxes",
                                 "refused to open a mailbox",

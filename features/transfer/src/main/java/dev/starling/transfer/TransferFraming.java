@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
@@ -160,7 +161,7 @@ final class TransferFraming {
 
     /** Returns an empty lease for the large messages of a transfer. */
     static ByteBudget.Lease lease(ProtocolHost host) {
-        return HeapBudgets.of(host).get(HeapBudgets.Use.MESSAGES).lease();
+        return InternalHost.of(host).budgets().get(HeapBudgets.Use.MESSAGES).lease();
     }
 
     private void await(int bytes) {

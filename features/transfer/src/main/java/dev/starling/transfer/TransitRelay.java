@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.AllowList;
 import dev.starling.config.ImmutableSettings;
 import dev.starling.config.Refusal;
@@ -13,7 +14,6 @@ import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.listen.DualStackListener;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.FairShare;
@@ -114,7 +114,7 @@ public final class TransitRelay implements AutoCloseable {
     private TransitRelay(ProtocolHost host, Multiaddr address, Settings initial) {
         this.host = host;
         settings = initial;
-        memory = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
+        memory = InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS);
         totalRate = new BandwidthLimiter(() -> settings.policy().totalBytesPerSecond());
         listening = DualStackListener.open(address, at -> host.listenRaw(at, this::accepted));
     }
@@ -175,7 +175,7 @@ public final class TransitRelay implements AutoCloseable {
         ends.put(end.number, end);
         if (!isAllowed(end)) {
             refuse(end, Refusal.NOT_ALLOWED);
-        } else if (InFlight.of(host).isDraining()) {
+        } else if (InternalHost.of(host).inFlight().isDraining()) {
             host.incrementCounter("drain-refused");
             refuse(end, Refusal.FULL);
         } else if (ends.size() > settings.connections() && !makeRoom(end)) {
@@ -194,9 +194,7 @@ public final class TransitRelay implements AutoCloseable {
                 end -> FairShare.holder(end.address),
                 FairShare.holder(newcomer.address),
                 Comparator.comparing((Client end) -> end.other != null).thenComparingLong(end -> -end.number));
-        LimitLog.report(
-                host,
-                new Limit(
+        InternalHost.of(host).reached(new Limit(
                         "transit-connections",
                         victim.isPresent()
                                 ? "closed a transit connection for a new one"
@@ -256,7 +254,7 @@ public final class TransitRelay implements AutoCloseable {
 
     /** Makes a drain wait for a pair until both of its connections have closed. */
     private void track(Client one, Client other) {
-        InFlight inFlight = InFlight.of(host);
+        InFlight inFlight = InternalHost.of(host).inFlight();
         one.work = inFlight.begin(new CutOff("transit", Optional.empty(), false), () -> {
             one.link.loop().execute(one.link::abort);
             other.link.loop().execute(other.link::abort);
@@ -305,9 +303,7 @@ public final class TransitRelay implements AutoCloseable {
             address = link.remoteAddress().endpoint().map(Endpoint::ip);
             timer = link.loop().timer(this::due);
             backlog = memory.backlog(() -> link.loop().execute(() -> {
-                LimitLog.report(
-                        host,
-                        MemoryLimits.of("unread-data", "closed a transit connection whose reader had stalled", memory));
+                InternalHost.of(host).reached(MemoryLimits.of("unread-data", "closed a transit connection whose reader had stalled", memory));
                 refuse(this, Refusal.FULL);
             }));
         }

@@ -1,9 +1,9 @@
 package dev.starling.webrtc;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.webrtc.datachannel.Channel;
 import dev.starling.internal.webrtc.datachannel.Session;
@@ -70,7 +70,7 @@ final class ChannelTable implements SessionRunner.Handler {
     ChannelTable(ProtocolHost host, IceSession runner) {
         this.host = host;
         this.runner = runner;
-        window = new SharedWindow(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS));
+        window = new SharedWindow(InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS));
         changed = new Condition(host);
         finished = host.pending();
     }
@@ -163,8 +163,7 @@ final class ChannelTable implements SessionRunner.Handler {
         // The host's loop outlasts the session, whose unread messages can still be evicted.
         return window.new Account(() -> host.eventLoop().execute(() -> {
             host.incrementCounter("webrtc-channel-evicted");
-            LimitLog.report(
-                    host, MemoryLimits.stalledStream(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS)));
+            InternalHost.of(host).reached(MemoryLimits.stalledStream(InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS)));
             channel.evict();
             close(channel);
         }));

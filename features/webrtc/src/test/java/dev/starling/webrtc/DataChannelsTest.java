@@ -3,6 +3,7 @@ package dev.starling.webrtc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.TurnLimits;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -326,6 +327,6 @@ final class DataChannelsTest {
     }
 
     private ByteBudget answerersBudget() {
-        return HeapBudgets.of(ProtocolHost.of(peers.getLast())).get(HeapBudgets.Use.BACKLOGS);
+        return InternalHost.of(ProtocolHost.of(peers.getLast())).budgets().get(HeapBudgets.Use.BACKLOGS);
     }
 }

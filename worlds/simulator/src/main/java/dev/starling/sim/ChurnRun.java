@@ -1,6 +1,6 @@
 package dev.starling.sim;
 
-import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.simulator.Simulator;
 import dev.starling.peer.Peer;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class ChurnRun {
         }
         boolean crash = random.nextDouble() < churn.crashFraction();
         // The model alone determines the length of a session.
-        StoppedPeer absent = crash ? world.crash(peer) : world.leave(Linger.disable(peer));
+        StoppedPeer absent = crash ? world.crash(peer) : world.leave(InternalPeer.withoutLinger(peer));
         if (crash) {
             crashes++;
         } else {

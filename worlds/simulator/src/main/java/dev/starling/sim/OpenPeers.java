@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.Callbacks;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
@@ -119,7 +120,7 @@ final class OpenPeers {
 
     /** Closes all peers after one shared wait for their undelivered data, and then unwinds the handlers. */
     void closeAll() {
-        closer.accept(() -> Linger.thenClose(all(), () -> {
+        closer.accept(() -> Linger.thenClose(InternalPeer.ofAll(all()), () -> {
             all().forEach(Peer::close);
             handlers.close();
         }));

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.serving.Drain;
@@ -373,7 +374,7 @@ public final class SimulatedWorld implements World {
      */
     public StoppedPeer leave(Peer peer) {
         OpenPeer openPeer = peers.get(peer);
-        Linger.thenClose(List.of(peer), peer::close);
+        Linger.thenClose(InternalPeer.ofAll(List.of(peer)), peer::close);
         return openPeer.absent();
     }
 
@@ -558,7 +559,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public DrainReport drain(Duration timeout) {
-        return Drain.peers(peers.all(), timeout, this::close);
+        return Drain.peers(InternalPeer.ofAll(peers.all()), timeout, this::close);
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.RelayLimits;
 import dev.starling.datagram.Datagram;
@@ -125,7 +126,7 @@ class PeerDatagramSocketTest {
     }
 
     private static ByteBudget budget(Peer peer) {
-        return HeapBudgets.of(ProtocolHost.of(peer)).get(HeapBudgets.Use.DATAGRAMS);
+        return InternalHost.of(ProtocolHost.of(peer)).budgets().get(HeapBudgets.Use.DATAGRAMS);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.peer.ConnectionEvent;
@@ -140,7 +141,7 @@ final class QuicClosingTest {
     @Test
     void a_finished_stream_returns_the_growth_of_its_window() {
         Stream stream = openSink();
-        ByteBudget windows = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.WINDOWS);
+        ByteBudget windows = InternalHost.of(ProtocolHost.of(server)).budgets().get(HeapBudgets.Use.WINDOWS);
         stream.write(new byte[900_000]);
         assertThat(windows.usedBytes()).isPositive();
         stream.close();

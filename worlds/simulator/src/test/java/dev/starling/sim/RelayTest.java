@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.RelayLimits;
 import dev.starling.encoding.Multiaddr;
@@ -234,7 +235,7 @@ final class RelayTest {
         streams.forEach(stream -> world.spawn(
                 "writer",
                 () -> assertThatThrownBy(() -> stream.write(new byte[BYTES])).isNotNull()));
-        ByteBudget budget = HeapBudgets.of(ProtocolHost.of(relay)).get(HeapBudgets.Use.BACKLOGS);
+        ByteBudget budget = InternalHost.of(ProtocolHost.of(relay)).budgets().get(HeapBudgets.Use.BACKLOGS);
         assertThat(world.runUntil(() -> budget.usedBytes() > 0, SOON)).isTrue();
 
         try (ByteBudget.Backlog newer = budget.backlog(() -> {})) {

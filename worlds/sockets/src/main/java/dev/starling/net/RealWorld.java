@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ChaCha20Poly1305;
@@ -360,7 +361,7 @@ public final class RealWorld implements World {
 
     @Override
     public DrainReport drain(Duration timeout) {
-        return Drain.peers(peers, timeout, this::close);
+        return Drain.peers(InternalPeer.ofAll(peers), timeout, this::close);
     }
 
     /** Closes all peers in parallel as described in {@link World#close}, and blocks until their state is durable. Further calls have no effect. */
@@ -369,7 +370,7 @@ public final class RealWorld implements World {
         closed = true;
         executors.forEach(ScheduledExecutorService::shutdownNow);
         waits.close();
-        Linger.thenCloseOrFail(peers, this::closeNow);
+        Linger.thenCloseOrFail(InternalPeer.ofAll(peers), this::closeNow);
     }
 
     private void closeNow() {

@@ -1,5 +1,6 @@
 package dev.starling.cli.host;
 
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -21,7 +22,6 @@ import dev.starling.cli.session.WebRtcSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.Perf;
 import dev.starling.internal.host.listen.DualStack;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -196,7 +196,7 @@ public final class HostCommand extends CliCommand {
                     o.protocol(new AddressWatch(events::reached));
                     // The log reports a wrong peer id too.
                     o.onWrongBootstrap(warning -> {})
-                            .protocol(ProblemLog.redirect((level, line) -> console.note(line)));
+                            .protocol(new LogRedirection((level, line) -> console.note(line)));
                     browsers.accept(o);
                 });
                 events) {

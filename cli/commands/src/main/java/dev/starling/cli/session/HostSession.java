@@ -1,5 +1,6 @@
 package dev.starling.cli.session;
 
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -12,9 +13,7 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.bootstrap.RememberedPeers;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.problems.Subcode;
-import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
@@ -73,8 +72,8 @@ public final class HostSession implements AutoCloseable {
                     identity(shell, settings, state, share, world),
                     configure(shell, console, settings, state, share, more));
             // Commands confirm their own deliveries, and Ctrl-C must not wait.
-            Linger.disable(peer);
-            ProblemLog.redirectAlerts(peer, console::note);
+            InternalPeer.withoutLinger(peer);
+            InternalPeer.of(peer).problems().redirectAlerts(console::note);
             if (share != null) {
                 share.start(peer);
             }
@@ -196,7 +195,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Opens a further peer in this session's world, without the state folder. */
     public Peer addPeer(Identity identity, Consumer<PeerOptions> more) {
-        return Linger.disable(world.peer(identity, configure(shell, console, settings, null, null, more)));
+        return InternalPeer.withoutLinger(world.peer(identity, configure(shell, console, settings, null, null, more)));
     }
 
     /**

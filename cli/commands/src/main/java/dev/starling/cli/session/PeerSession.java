@@ -1,5 +1,6 @@
 package dev.starling.cli.session;
 
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -9,8 +10,6 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.serving.Linger;
 import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.SeedFolder;
 import dev.starling.node.profile.UserFolders;
@@ -147,9 +146,9 @@ public final class PeerSession implements AutoCloseable {
                         }
                     },
                     stop);
-            ProblemLog.redirectAlerts(peer, console::note);
+            InternalPeer.of(peer).problems().redirectAlerts(console::note);
             // Commands confirm their own deliveries, and Ctrl-C must not wait.
-            return new PeerSession(stop, world, state, Linger.disable(peer), claim);
+            return new PeerSession(stop, world, state, InternalPeer.withoutLinger(peer), claim);
         } catch (RuntimeException | Error e) {
             try (claim) {
                 close(world, state);

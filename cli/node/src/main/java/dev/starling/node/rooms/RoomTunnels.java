@@ -1,10 +1,10 @@
 package dev.starling.node.rooms;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.serving.InFlight;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -110,7 +110,7 @@ final class RoomTunnels implements HostProtocol, Transport {
     static RoomTunnels on(Peer peer, Predicate<PeerId> isMember) {
         RoomTunnels tunnels = new RoomTunnels(peer, isMember);
         tunnels.host.add(tunnels);
-        InFlight.of(tunnels.host).ignore(HOP);
+        InternalHost.of(tunnels.host).inFlight().ignore(HOP);
         peer.handle(HOP, tunnels::forward);
         return tunnels;
     }

@@ -143,9 +143,8 @@ final class Rules {
      * No package depends on another one that depends on it. A public package and the internal code behind it name each other, so the rule
      * ignores the dependencies on the public packages of the same module. Between modules, Maven allows no cycle.
      *
-     * <p>Two packages are part of {@code peer} in all but name. {@code internal.host.spi} has the internal halves of its interfaces, so it counts
-     * as public. {@code peer.protocol} has its extension points, which take its types and which its options accept, so the rule ignores their
-     * dependencies on {@code peer}.
+     * <p>{@code peer.protocol} has the extension points of {@code peer}, which take its types and which its options accept, so the rule ignores their
+     * dependencies on {@code peer}. {@code ProtocolHost.of} is its way into the implementation.
      */
     static ArchRule noCycles(String root, Set<String> exported) {
         return slices().matching(root + ".(**)")
@@ -156,8 +155,7 @@ final class Rules {
                                 "internal", type -> !exported.contains(type.getPackageName())),
                         DescribedPredicate.<JavaClass>describe(
                                 "public",
-                                type -> exported.contains(type.getPackageName())
-                                        || type.getPackageName().equals(root + ".internal.host.spi")))
+                                type -> exported.contains(type.getPackageName())))
                 .ignoreDependency(
                         JavaClass.Predicates.resideInAPackage(root + ".peer.protocol"),
                         JavaClass.Predicates.resideInAPackage(root + ".peer"))

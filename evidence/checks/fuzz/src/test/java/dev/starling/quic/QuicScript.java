@@ -10,7 +10,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.HostCertificates;
 import dev.starling.internal.core.crypto.ProofVerifier;
 import dev.starling.internal.core.crypto.packet.PayloadCipher;
-import dev.starling.internal.host.libp2p.CachingProofVerifier;
+import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.internal.libp2p.security.handshake.HandshakeSetup;
 import dev.starling.internal.quic.HandshakeLimits;
 import dev.starling.internal.quic.MemoryBudget;

@@ -3,6 +3,7 @@ package dev.starling.simulation;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
@@ -73,7 +74,7 @@ class AccountsExtensionTest {
         @Test
         @EndsBusy("a sample")
         void losesLease() {
-            HeapBudgets.of(ProtocolHost.of(server))
+            InternalHost.of(ProtocolHost.of(server)).budgets()
                     .get(HeapBudgets.Use.BUFFERS)
                     .lease()
                     .resize(100);

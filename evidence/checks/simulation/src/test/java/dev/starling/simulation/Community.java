@@ -5,9 +5,9 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
@@ -90,7 +90,7 @@ final class Community {
         private void start(List<Space> joined) {
             StateFolder folder = StateFolder.open(host.folder());
             peer = world.peer(folder.identity(), options -> {
-                options.store(folder.store()).protocol(ProblemLog.redirect((level, line) -> record(line)));
+                options.store(folder.store()).protocol(new LogRedirection((level, line) -> record(line)));
                 seeds.forEach(seed -> options.bootstrap(seed.address()));
             });
             joined.forEach(space -> writers.put(space, join(space)));

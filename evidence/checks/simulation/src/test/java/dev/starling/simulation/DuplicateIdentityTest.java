@@ -4,8 +4,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.seed.Seed;
@@ -32,7 +32,7 @@ class DuplicateIdentityTest {
     }
 
     private Consumer<PeerOptions> logAs(String name) {
-        return options -> options.protocol(ProblemLog.redirect((level, line) -> {
+        return options -> options.protocol(new LogRedirection((level, line) -> {
             if (line.contains("identity")) {
                 lines.add(name + ": " + line);
             }

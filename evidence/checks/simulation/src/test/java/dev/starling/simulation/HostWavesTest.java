@@ -24,7 +24,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.store.MemoryProtocolStore;
+import dev.starling.internal.host.spi.MemoryProtocolStore;
 import dev.starling.internal.nat.turn.TurnClientMachine;
 import dev.starling.libp2p.Verdict;
 import dev.starling.net.tunnel.Exposure;

@@ -4,7 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.problems.ProblemLog;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -43,7 +43,7 @@ class ManyClientsTest {
     }
 
     private void log(PeerOptions options) {
-        options.protocol(ProblemLog.redirect((level, line) -> warnings.add(line)));
+        options.protocol(new LogRedirection((level, line) -> warnings.add(line)));
     }
 
     private Peer serve(Peer server) {

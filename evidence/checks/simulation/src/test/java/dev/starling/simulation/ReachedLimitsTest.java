@@ -4,6 +4,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.MailboxLimits;
 import dev.starling.config.RelayLimits;
@@ -13,7 +15,6 @@ import dev.starling.config.TurnLimits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.nat.turn.TurnClientMachine;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -53,7 +54,7 @@ class ReachedLimitsTest {
     }
 
     private void log(PeerOptions options) {
-        options.protocol(ProblemLog.redirect((level, line) -> lines.add(line)));
+        options.protocol(new LogRedirection((level, line) -> lines.add(line)));
     }
 
     private Peer server(Consumer<PeerOptions> more) {
@@ -135,7 +136,7 @@ class ReachedLimitsTest {
         Peer server = server(
                 options -> options.swarm(swarm -> swarm.inbound(swarm.inbound().pendingMax(0))));
         List<String> alerts = new ArrayList<>();
-        ProblemLog.redirectAlerts(server, alerts::add);
+        InternalPeer.of(server).problems().redirectAlerts(alerts::add);
         assertThatThrownBy(() -> connect(atHome(options -> {}), server)).isInstanceOf(PeerException.class);
         assertThat(alerts).singleElement().asString().contains("0 concurrent handshakes");
         assertThat(lines).isEmpty();

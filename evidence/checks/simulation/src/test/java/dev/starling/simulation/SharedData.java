@@ -1,10 +1,10 @@
 package dev.starling.simulation;
 
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.dht.Dht;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.protocol.HostProtocol;
@@ -32,7 +32,7 @@ enum SharedData {
 
     /** Returns a protocol that passes on the warnings of its peer's close. */
     static HostProtocol logLosses(Consumer<String> losses) {
-        return ProblemLog.redirect((level, line) -> {
+        return new LogRedirection((level, line) -> {
             if (line.startsWith("closed with")) {
                 losses.accept(line);
             }

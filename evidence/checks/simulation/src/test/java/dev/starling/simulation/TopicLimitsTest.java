@@ -6,9 +6,9 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.config.RendezvousLimits;
 import dev.starling.config.SwarmConfig;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.libp2p.Verdict;
 import dev.starling.peer.Peer;
@@ -50,7 +50,7 @@ class TopicLimitsTest {
     }
 
     private void configure(PeerOptions options) {
-        options.srp(false).protocol(ProblemLog.redirect((level, line) -> log.add(line)));
+        options.srp(false).protocol(new LogRedirection((level, line) -> log.add(line)));
     }
 
     private void join(PeerOptions options) {

@@ -5,7 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.problems.ProblemLog;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -59,7 +59,7 @@ final class Waves {
     }
 
     static PeerOptions quiet(PeerOptions options) {
-        return options.protocol(ProblemLog.redirect((level, line) -> {}));
+        return options.protocol(new LogRedirection((level, line) -> {}));
     }
 
     static void abort(Connection connection) {

@@ -1,5 +1,6 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
@@ -72,7 +73,7 @@ final class Splices {
         open.add(splice);
         TunnelEvent outcome;
         // The stream can finish before its last bytes have reached the local socket.
-        try (InFlight.Work unused = InFlight.of(host).hold(Tunnels.protocol(opened.name()))) {
+        try (InFlight.Work unused = InternalHost.of(host).inFlight().hold(Tunnels.protocol(opened.name()))) {
             if (closed || !permitted.test(splice)) {
                 splice.abort("the tunnel was closed");
             }

@@ -1,7 +1,7 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.serving.Drain;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.peer.DrainReport;
@@ -43,7 +43,7 @@ final class TcpForwarder implements Forwarder {
         this.service = service;
         this.events = events;
         host = ProtocolHost.of(peer);
-        inFlight = InFlight.of(host).newPart();
+        inFlight = InternalHost.of(host).inFlight().newPart();
         server = LocalSockets.listen(local);
         try {
             localAddress = TunnelAddress.of(server.getLocalAddress());
@@ -89,13 +89,13 @@ final class TcpForwarder implements Forwarder {
         try (InFlight.Work work = inFlight.admit(description, () -> {});
                 socket) {
             LocalSockets.prepare(socket);
-            if (work == null || InFlight.of(host).isDraining()) {
+            if (work == null || InternalHost.of(host).inFlight().isDraining()) {
                 host.incrementCounter("drain-refused");
                 fail("the tunnel is shutting down");
                 return;
             }
             takeSlot(remote);
-            try (InFlight.Work unused = InFlight.of(host).hold()) {
+            try (InFlight.Work unused = InternalHost.of(host).inFlight().hold()) {
                 Stream stream = service.open();
                 splices.watch(service.dialer());
                 splices.run(
@@ -115,7 +115,7 @@ final class TcpForwarder implements Forwarder {
             slots.acquire(remote);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.BUSY) {
-                LimitLog.report(host, slots.limit());
+                InternalHost.of(host).reached(slots.limit());
             }
             throw e;
         }

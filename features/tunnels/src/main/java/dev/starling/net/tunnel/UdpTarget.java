@@ -1,8 +1,8 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.net.tunnel.UnansweredRequests.Request;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
@@ -243,7 +243,7 @@ final class UdpTarget implements Subscription {
     private void evictFrom(Caller caller) {
         tunnels.host.incrementCounter("tunnel-udp-session-evicted");
         if (tunnels.nowNs() - caller.sessions().firstEntry().getValue().usedNs < RECENT_NS) {
-            LimitLog.report(tunnels.host, SESSIONS);
+            InternalHost.of(tunnels.host).reached(SESSIONS);
         }
         remove(caller.sessions().firstEntry().getValue());
     }

@@ -1,7 +1,5 @@
 package dev.starling.internal.host.flow;
 
-import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -50,11 +48,6 @@ public final class HeapBudgets {
 
     public HeapBudgets(long heapBytes) {
         this.heapBytes = heapBytes;
-    }
-
-    /** Returns the budgets of a host. */
-    public static HeapBudgets of(ProtocolHost host) {
-        return InternalHost.of(host).budgets();
     }
 
     public long heapBytes() {

@@ -137,7 +137,7 @@ final class ConnectionStreams {
             case OpenRequest.ForApplication(Pending<HostedStream> pending, Thread opener, StreamScope scope) -> {
                 HostedStream user = new HostedStream(connection, protocol, true);
                 user.bind(stream, new StreamMemory(scope));
-                InFlight.Work work = connection.host().inFlight().opened(user);
+                InFlight.Work work = connection.host().inFlight().opened(user, user.outgoing());
                 connection.host().observers().streamOpened(connection, stream, opener);
                 if (pending.complete(user)) {
                     announce(user);

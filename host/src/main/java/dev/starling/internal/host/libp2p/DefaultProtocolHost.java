@@ -14,7 +14,7 @@ import dev.starling.internal.host.connect.ConnectFailure;
 import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
-import dev.starling.internal.host.libp2p.stream.ApplicationStream;
+import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.link.TxtRecords;

@@ -1,5 +1,6 @@
 package dev.starling.internal.host.libp2p;
 
+import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.HostCertificates;

@@ -13,7 +13,7 @@ import dev.starling.internal.host.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.internal.host.libp2p.identify.IdentifyPushState;
 import dev.starling.internal.host.libp2p.identify.RemoteIdentifyState;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
-import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;
@@ -573,7 +573,7 @@ final class HostedConnection implements InternalConnection, TransportConnection.
         connection.beforeWrite(request.length);
         HostedStream stream = new HostedStream(connection, protocol, true);
         stream.writeRequest(request);
-        host.inFlight().opened(stream);
+        host.inFlight().opened(stream, stream.outgoing());
         submitRequest(stream, request.length, Thread.currentThread());
         return host.inFlight().claim(stream);
     }

@@ -10,7 +10,7 @@ import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.resources.SendCredit;
 import dev.starling.internal.host.libp2p.resources.StreamMemory;
 import dev.starling.internal.host.libp2p.resources.UnreadData;
-import dev.starling.internal.host.libp2p.stream.ApplicationStream;
+import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.libp2p.stream.InFlightWrites;
 import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
 import dev.starling.internal.host.libp2p.stream.SendBuffer;

@@ -1,5 +1,6 @@
 package dev.starling.internal.host.libp2p;
 
+import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.config.YamuxConfig;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
@@ -14,7 +15,7 @@ import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.internal.host.libp2p.identify.PeerRecordCache;
 import dev.starling.internal.host.libp2p.resources.StreamShares;
-import dev.starling.internal.host.libp2p.stream.ApplicationStream;
+import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.listen.OptionalListeners;
@@ -27,7 +28,7 @@ import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.host.spi.InternalStore;
-import dev.starling.internal.host.store.MemoryProtocolStore;
+import dev.starling.internal.host.spi.MemoryProtocolStore;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
 import dev.starling.peer.Connection;
@@ -174,7 +175,7 @@ public final class Libp2pHost implements AutoCloseable {
      */
     public void listen() {
         options.peerOptions().libp2pListenAddresses().forEach(this::bind);
-        OptionalListeners.of(options.peerOptions(), links.world()).forEach(this::listenIfPossible);
+        OptionalListeners.of(options.peerOptions().defaultLibp2pListenAddresses(), options.peerOptions().protocols(), links.world()).forEach(this::listenIfPossible);
         hostAddresses.bind();
         List<Multiaddr> bound = hostAddresses.bound();
         links.hostLoop().execute(() -> {

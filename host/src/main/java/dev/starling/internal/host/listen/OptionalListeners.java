@@ -5,7 +5,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.link.LinkDriver;
-import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostProtocol;
 import java.util.ArrayList;
@@ -89,9 +88,9 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
     }
 
     /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
-    public static List<OptionalListeners> of(PeerSettings options, LinkDriver world) {
+    public static List<OptionalListeners> of(List<Multiaddr> byDefault, List<HostProtocol> protocols, LinkDriver world) {
         List<OptionalListeners> all = new ArrayList<>();
-        List<Multiaddr> defaults = new ArrayList<>(options.defaultLibp2pListenAddresses());
+        List<Multiaddr> defaults = new ArrayList<>(byDefault);
         for (Multiaddr address : List.copyOf(defaults)) {
             address.endpoint().ifPresent(at -> defaults.addAll(beside(at, 0)));
         }
@@ -103,7 +102,7 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
                             .toList(),
                     world::inform));
         }
-        options.protocols().stream()
+        protocols.stream()
                 .filter(OptionalListeners.class::isInstance)
                 .forEach(protocol -> all.add((OptionalListeners) protocol));
         return all;

@@ -7,7 +7,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.collections.TokenBucket;
 import dev.starling.internal.core.util.SuspensionDetector;
 import dev.starling.internal.host.listen.PathChoice;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.spi.InternalHost;
@@ -538,7 +537,7 @@ public final class Liveness implements PathChoice {
             return;
         }
         if (logLines.take(1, loop().nowNs())) {
-            ProblemLog.of(host())
+            InternalHost.of(host()).problems()
                     .alert("the streams with " + old.remote() + " move to " + successor.remoteAddress() + ", because "
                             + why);
         }

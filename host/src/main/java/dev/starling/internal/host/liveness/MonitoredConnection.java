@@ -2,7 +2,7 @@ package dev.starling.internal.host.liveness;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;

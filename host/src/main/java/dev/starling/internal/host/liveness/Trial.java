@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.core.encoding.LengthPrefixed;
 import dev.starling.internal.host.libp2p.stream.BackgroundStream;
-import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.libp2p.liveness.LivenessOutput;
 import dev.starling.internal.libp2p.liveness.Timing;

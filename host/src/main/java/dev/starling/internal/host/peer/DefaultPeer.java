@@ -282,7 +282,7 @@ final class DefaultPeer implements InternalPeer {
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        DrainableHandler drainable = DrainableHandler.of(protocolHost(), handler);
+        DrainableHandler drainable = DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
         return drainable.subscription(handleWithoutDrain(protocol, drainable)::close);
     }
 

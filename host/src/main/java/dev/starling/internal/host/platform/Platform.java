@@ -1,6 +1,5 @@
 package dev.starling.internal.host.platform;
 
-import dev.starling.internal.host.spi.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,6 @@ package dev.starling.internal.host.problems;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
-import dev.starling.peer.protocol.ProtocolHost;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,11 +24,6 @@ public final class LimitLog {
 
     LimitLog(Consumer<String> warn) {
         this.warn = warn;
-    }
-
-    /** Records one event in the log of a host's peer. */
-    public static void report(ProtocolHost host, Limit limit) {
-        ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
     }
 
     /** Records one event. The time is that of the peer's event loop. */

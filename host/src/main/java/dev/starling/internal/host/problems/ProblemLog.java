@@ -1,11 +1,6 @@
 package dev.starling.internal.host.problems;
 
 import dev.starling.internal.core.text.VisibleText;
-import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.host.spi.InternalPeer;
-import dev.starling.peer.Peer;
-import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.lang.System.Logger.Level;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -25,30 +20,19 @@ public final class ProblemLog {
         return new ProblemLog((level, message) -> {});
     }
 
-    /** Returns the log of a host's peer. */
-    public static ProblemLog of(ProtocolHost host) {
-        return InternalHost.of(host).problems();
-    }
-
-    /** Returns a protocol for a peer's options that sends the peer's lines to another output, which runs on an event loop. */
-    public static HostProtocol redirect(BiConsumer<Level, String> output) {
-        return new HostProtocol() {
-            @Override
-            public void begin(ProtocolHost host) {
-                of(host).output = output;
-            }
-        };
+    /** Sends the lines to another output from now on. */
+    public void redirect(BiConsumer<Level, String> other) {
+        output = other;
     }
 
     /**
-     * Sends a peer's {@linkplain #alert alerts} to another output, which may run on an event loop. A command reports the other problems in its
+     * Sends the {@linkplain #alert alerts} to another output, which may run on an event loop. A command reports the other problems in its
      * own words, and discards their lines.
      */
-    public static void redirectAlerts(Peer peer, Consumer<String> output) {
-        ProblemLog log = InternalPeer.of(peer).problems();
-        log.alerts = message -> {
-            if (!log.closed) {
-                output.accept(VisibleText.inline(message));
+    public void redirectAlerts(Consumer<String> other) {
+        alerts = message -> {
+            if (!closed) {
+                other.accept(VisibleText.inline(message));
             }
         };
     }

@@ -1,7 +1,6 @@
 package dev.starling.internal.host.serving;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -25,10 +24,10 @@ public final class Drain {
      *
      * @param close closes all of them
      */
-    public static DrainReport peers(Collection<? extends Peer> peers, Duration timeout, Runnable close) {
-        Set<PeerId> ids = peers.stream().map(Peer::peerId).collect(Collectors.toUnmodifiableSet());
+    public static DrainReport peers(Collection<? extends DrainablePeer> peers, Duration timeout, Runnable close) {
+        Set<PeerId> ids = peers.stream().map(peer -> peer.identity().peerId()).collect(Collectors.toUnmodifiableSet());
         List<InFlight> all = peers.stream()
-                .flatMap(peer -> InternalPeer.of(peer).inFlight().stream())
+                .flatMap(peer -> peer.inFlight().stream())
                 .toList();
         all.forEach(work -> work.drainWith(ids));
         return run(all, peers, timeout, close);
@@ -48,7 +47,7 @@ public final class Drain {
 
     /** @param close closes the owners of the work, each of which then calls {@link InFlight#closed} */
     private static DrainReport run(
-            List<InFlight> all, Collection<? extends Peer> peers, Duration timeout, Runnable close) {
+            List<InFlight> all, Collection<? extends DrainablePeer> peers, Duration timeout, Runnable close) {
         Objects.requireNonNull(timeout, "timeout");
         List<InFlight> own = new ArrayList<>();
         List<InFlight> ofOtherDrains = new ArrayList<>();

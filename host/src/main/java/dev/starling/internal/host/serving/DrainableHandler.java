@@ -1,11 +1,11 @@
 package dev.starling.internal.host.serving;
 
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 
 /** A decorator that counts each stream of a handler as work of both its subscription and its peer. This class is thread-safe. */
@@ -15,16 +15,16 @@ public final class DrainableHandler implements StreamHandler {
     private final InFlight ofPeer;
     private final InFlight own;
 
-    private DrainableHandler(ProtocolHost host, StreamHandler handler) {
+    private DrainableHandler(ProtocolHost host, InFlight ofPeer, StreamHandler handler) {
         this.host = host;
         this.handler = handler;
-        ofPeer = InFlight.of(host);
+        this.ofPeer = ofPeer;
         own = ofPeer.newPart();
     }
 
     /** Decorates a handler, unless an outer layer has done so. */
-    public static DrainableHandler of(ProtocolHost host, StreamHandler handler) {
-        return handler instanceof DrainableHandler decorated ? decorated : new DrainableHandler(host, handler);
+    public static DrainableHandler of(ProtocolHost host, InFlight ofPeer, StreamHandler handler) {
+        return handler instanceof DrainableHandler decorated ? decorated : new DrainableHandler(host, ofPeer, handler);
     }
 
     @Override

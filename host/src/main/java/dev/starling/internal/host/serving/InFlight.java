@@ -2,14 +2,11 @@ package dev.starling.internal.host.serving;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.OutgoingMessage;
-import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.internal.libp2p.ping.PingResponder;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,11 +68,6 @@ public final class InFlight {
 
     private boolean isClosed() {
         return closed || (parent != null && parent.closed);
-    }
-
-    /** Returns the work of a host's peer. */
-    public static InFlight of(ProtocolHost host) {
-        return InternalHost.of(host).inFlight();
     }
 
     /** One piece of work, which lasts until it is closed. */
@@ -169,8 +161,7 @@ public final class InFlight {
     }
 
     /** Tracks a stream that this peer has opened, until the stream ends or is closed. */
-    public Work opened(Stream stream) {
-        OutgoingMessage message = InternalStream.of(stream).outgoing();
+    public Work opened(Stream stream, OutgoingMessage message) {
         Work work;
         synchronized (this) {
             work = add(new Work(() -> describe(stream, message.protocolOr(stream.protocol()), true), stream::reset));

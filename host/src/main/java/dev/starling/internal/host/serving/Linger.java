@@ -1,13 +1,9 @@
 package dev.starling.internal.host.serving;
 
 import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
-import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -99,16 +95,6 @@ public final class Linger {
         return new Linger(() -> false, time -> {}, ProblemLog.silent(), () -> true);
     }
 
-    public static Linger of(ProtocolHost host) {
-        return InternalHost.of(host).linger();
-    }
-
-    /** Makes a peer close without waiting, because its caller confirms deliveries itself or must keep a schedule. Returns the peer. */
-    public static Peer disable(Peer peer) {
-        ofAll(List.of(peer)).forEach(Linger::disable);
-        return peer;
-    }
-
     /** Keeps the expiry of an item from failing a close, because the caller sends its content again. Returns the item. */
     public static <T> T exempt(T item) {
         if (item instanceof Exemptible exemptible) {
@@ -169,7 +155,7 @@ public final class Linger {
     }
 
     /** Waits for the backlogs of all peers at the same time, abandons the rest, and runs {@code close} even if the wait fails. */
-    public static void thenClose(Collection<? extends Peer> peers, Runnable close) {
+    public static void thenClose(Collection<? extends DrainablePeer> peers, Runnable close) {
         try {
             finish(peers, STALL, LONGEST);
         } finally {
@@ -182,7 +168,7 @@ public final class Linger {
      *
      * @throws PeerException after the close, if a backlog has reported a {@linkplain Backlog#loss loss}
      */
-    public static void thenCloseOrFail(Collection<? extends Peer> peers, Runnable close) {
+    public static void thenCloseOrFail(Collection<? extends DrainablePeer> peers, Runnable close) {
         List<Linger> all = ofAll(peers);
         Optional<PeerException> loss;
         try {
@@ -203,11 +189,11 @@ public final class Linger {
     }
 
     /** Waits for the backlogs of all peers until the timeout, and abandons the rest. */
-    static DrainReport finish(Collection<? extends Peer> peers, Duration timeout) {
+    static DrainReport finish(Collection<? extends DrainablePeer> peers, Duration timeout) {
         return finish(peers, timeout, timeout);
     }
 
-    private static DrainReport finish(Collection<? extends Peer> peers, Duration stall, Duration longest) {
+    private static DrainReport finish(Collection<? extends DrainablePeer> peers, Duration stall, Duration longest) {
         List<Linger> all = ofAll(peers);
         poll(all, Linger::owners, stall, longest);
         return abandonAll(all);
@@ -248,8 +234,8 @@ public final class Linger {
         }
     }
 
-    private static List<Linger> ofAll(Collection<? extends Peer> peers) {
-        return peers.stream().map(peer -> InternalPeer.of(peer).linger()).toList();
+    private static List<Linger> ofAll(Collection<? extends DrainablePeer> peers) {
+        return peers.stream().map(DrainablePeer::linger).toList();
     }
 
     private synchronized List<Object> owners() {

@@ -1,7 +1,7 @@
 package dev.starling.internal.host.spi;
 
 import dev.starling.internal.host.flow.DatagramFrames;
-import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;

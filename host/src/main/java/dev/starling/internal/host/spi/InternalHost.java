@@ -1,5 +1,6 @@
 package dev.starling.internal.host.spi;
 
+import dev.starling.internal.host.problems.Limit;
 import dev.starling.config.YamuxConfig;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -8,7 +9,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
-import dev.starling.internal.host.libp2p.stream.ApplicationStream;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.link.TxtRecords;
@@ -49,6 +49,11 @@ public interface InternalHost extends ProtocolHost {
     // ---- shared state
 
     ProblemLog problems();
+
+    /** Counts and logs one refusal, eviction or loss that a limit has caused. */
+    default void reached(Limit limit) {
+        problems().limits().reached(limit, eventLoop().nowNs());
+    }
 
     PeerObservers observers();
 

@@ -1,16 +1,16 @@
 package dev.starling.internal.host.spi;
 
+import java.util.Collection;
+import java.util.List;
+import dev.starling.internal.host.serving.DrainablePeer;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.serving.InFlight;
-import dev.starling.internal.host.serving.Linger;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import java.util.Optional;
 
 /** The parts of a peer that Starling's own modules use. */
 @SuppressWarnings("exports") // A module sees only those of the named types that it uses.
-public interface InternalPeer extends Peer {
+public interface InternalPeer extends Peer, DrainablePeer {
     /**
      * Returns the internal view of a peer.
      *
@@ -20,6 +20,16 @@ public interface InternalPeer extends Peer {
         return Internals.cast(peer, InternalPeer.class);
     }
 
+    static List<InternalPeer> ofAll(Collection<? extends Peer> peers) {
+        return peers.stream().map(InternalPeer::of).toList();
+    }
+
+    /** Makes a peer close without waiting, because its caller confirms deliveries itself or must keep a schedule. Returns the peer. */
+    static Peer withoutLinger(Peer peer) {
+        of(peer).linger().disable();
+        return peer;
+    }
+
     /** Returns the peer's libp2p host, starting it if necessary. */
     InternalHost protocolHost();
 
@@ -27,8 +37,4 @@ public interface InternalPeer extends Peer {
 
     PeerObservers observers();
 
-    Linger linger();
-
-    /** Returns the peer's work, or empty if it has not started libp2p. */
-    Optional<InFlight> inFlight();
 }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A folder in memory, in which each write is durable at once. Not thread-safe. */
-final class MemoryFolder implements LogFolder {
+public final class MemoryFolder implements LogFolder {
     private final NavigableMap<String, MemoryFile> files = new TreeMap<>();
 
     @Override

@@ -3,6 +3,7 @@ package dev.starling.internal.host.libp2p;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
 import dev.starling.identity.PublicKey;

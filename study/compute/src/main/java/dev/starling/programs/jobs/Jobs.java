@@ -1,7 +1,6 @@
 package dev.starling.programs.jobs;
 
-import dev.starling.internal.host.serving.InFlight;
-import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -44,7 +43,7 @@ public final class Jobs implements AutoCloseable {
         this.programs = programs;
         topic = Gossip.on(peer).topic(access.topic());
         // A call for workers has no value after its jobs have ended.
-        Linger.of(ProtocolHost.of(peer)).remove(topic);
+        InternalHost.of(ProtocolHost.of(peer)).linger().remove(topic);
     }
 
     /** Returns the jobs of a peer, which only the volunteers with the same access can see. Programs run in child processes. */
@@ -69,7 +68,7 @@ public final class Jobs implements AutoCloseable {
             return present.get().jobs();
         }
         Jobs made = new Jobs(peer, host, access, programs);
-        InFlight.of(host).ignore(access.protocol());
+        InternalHost.of(host).inFlight().ignore(access.protocol());
         made.memberships.add(peer.handle(access.protocol(), made::serve));
         made.memberships.add(host.add(new Registration(made)));
         host.spawn("calls for helpers", made::announce);

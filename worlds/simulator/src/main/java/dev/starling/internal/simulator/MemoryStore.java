@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.internal.host.store.LateLoad;
-import dev.starling.internal.host.store.MemoryProtocolStore;
+import dev.starling.internal.host.spi.MemoryProtocolStore;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
 import dev.starling.sim.SimulatedWorld;

@@ -6,7 +6,6 @@ import dev.starling.documents.BrowserSession;
 import dev.starling.internal.documents.rooms.RoomSeal;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.transfer.wormhole.JsonValues;
 import dev.starling.peer.Peer;
@@ -131,7 +130,7 @@ public final class YWebRtcMember {
         @Override
         public void received(String text) {
             if (!inbox.offer(text)) {
-                LimitLog.report(host, INBOX);
+                InternalHost.of(host).reached(INBOX);
             }
         }
 

@@ -1,12 +1,12 @@
 package dev.starling.internal.ipfs.exchange;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.ipfs.bitswap.BitswapCodec;
 import dev.starling.internal.ipfs.bitswap.BitswapConfig;
@@ -53,7 +53,7 @@ final class BlockServer {
         this.blocks = blocks;
         this.peers = peers;
         unsent = new UnsentBlocks(peers);
-        long backlogBytes = HeapBudgets.of(host).limitBytes(HeapBudgets.Use.BITSWAP_OUTBOUND);
+        long backlogBytes = InternalHost.of(host).budgets().limitBytes(HeapBudgets.Use.BITSWAP_OUTBOUND);
         backlogLimit = MemoryLimits.of(
                 "bitswap-unsent-memory", "reset the stream of a peer that does not read its blocks", backlogBytes);
         machine = new ServeMachine(BitswapConfig.DEFAULT.backlogBytes(backlogBytes));
@@ -73,13 +73,13 @@ final class BlockServer {
         switch (output) {
             case Output.WantDropped dropped -> {
                 host.incrementCounter("bitswap-want-dropped");
-                LimitLog.report(host, WANTS);
+                InternalHost.of(host).reached(WANTS);
             }
             case Output.ResetIfStalled(PeerId peer) ->
                 peers.streams(peer)
                         .ifPresent(out -> out.resetIfStalled(STALL_NS, () -> {
                             host.incrementCounter("bitswap-reader-stalled");
-                            LimitLog.report(host, backlogLimit);
+                            InternalHost.of(host).reached(backlogLimit);
                             post(new Input.Stalled(peer));
                         }));
             case Output.Job job ->

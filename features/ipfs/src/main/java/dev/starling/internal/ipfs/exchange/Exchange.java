@@ -1,12 +1,12 @@
 package dev.starling.internal.ipfs.exchange;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Env;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.driver.LoopEnv;
-import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.listen.PathChoice;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.host.spi.InternalConnection;
@@ -93,7 +93,7 @@ public final class Exchange implements HostProtocol {
         routers = services(routing, routing.routers());
         peers = new BitswapPeers(host, this::setUsable, this::onMoved);
         known = new KnownProviders(host);
-        memory = new InboundMemory(HeapBudgets.of(host));
+        memory = new InboundMemory(InternalHost.of(host).budgets());
         server = new BlockServer(host, local, peers);
         env = new LoopEnv<>(host.eventLoop(), outputs::add);
         timer = host.eventLoop().timer(this::tick);

@@ -1,8 +1,8 @@
 package dev.starling.internal.ipfs.exchange;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.ipfs.bitswap.BitswapCodec;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage;
 import dev.starling.internal.ipfs.bitswap.BitswapStream;
@@ -74,7 +74,7 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
         boolean admitted = !over && memory.begin(connection.remote(), messageBytes);
         incompleteBytes = admitted ? messageBytes : 0;
         if (!admitted && !over) {
-            LimitLog.report(host, memory.limit());
+            InternalHost.of(host).reached(memory.limit());
         }
         return admitted;
     }

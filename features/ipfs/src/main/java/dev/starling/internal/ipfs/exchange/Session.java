@@ -1,5 +1,6 @@
 package dev.starling.internal.ipfs.exchange;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.internal.host.flow.ByteBudget;
@@ -95,7 +96,7 @@ public final class Session implements AutoCloseable {
         this.id = id;
         this.root = root;
         this.client = client;
-        readAhead = HeapBudgets.of(host).get(HeapBudgets.Use.READ_AHEAD).lease();
+        readAhead = InternalHost.of(host).budgets().get(HeapBudgets.Use.READ_AHEAD).lease();
     }
 
     Cid root() {

@@ -1,9 +1,9 @@
 package dev.starling.internal.ipfs.gateway;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
@@ -101,7 +101,7 @@ public final class IpfsGateway implements AutoCloseable {
 
         Handler(Peer peer, Access access, int connectionsMax, Consumer<String> problems) {
             host = ProtocolHost.of(peer);
-            inFlight = InFlight.of(host);
+            inFlight = InternalHost.of(host).inFlight();
             policy = new AccessPolicy(access);
             router = new Router(Ipfs.on(peer), problems);
             this.problems = problems;
@@ -126,7 +126,7 @@ public final class IpfsGateway implements AutoCloseable {
 
         @Override
         public void overloaded() {
-            ProblemLog.of(host)
+            InternalHost.of(host).problems()
                     .limits()
                     .reached(connections, 1, host.eventLoop().nowNs(), problems);
         }

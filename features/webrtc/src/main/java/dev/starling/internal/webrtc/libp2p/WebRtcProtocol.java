@@ -7,7 +7,6 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.webrtc.loop.IceServers;
 import dev.starling.internal.webrtc.loop.SocketLoop;
@@ -116,7 +115,7 @@ public final class WebRtcProtocol implements HostProtocol {
                     || Collections.frequency(negotiating, peer) >= (offerer ? 1 : NEGOTIATIONS_PER_PEER_MAX)) {
                 loop.count("negotiation-refused");
                 if (negotiating.size() >= NEGOTIATIONS_MAX) {
-                    LimitLog.report(on.host(), NEGOTIATIONS);
+                    InternalHost.of(on.host()).reached(NEGOTIATIONS);
                 }
                 return Optional.empty();
             }

@@ -1,9 +1,9 @@
 package dev.starling.overlay.live.spread;
 
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.runner.DropLog;
-import dev.starling.internal.host.serving.InFlight;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -74,7 +74,7 @@ public final class StreamLinks implements AutoCloseable {
         this.book = book;
         this.idle = idle;
         this.receiver = receiver;
-        InFlight.of(ProtocolHost.of(peer)).ignore(protocol);
+        InternalHost.of(ProtocolHost.of(peer)).inFlight().ignore(protocol);
         peer.handle(protocol, this::serve);
     }
 

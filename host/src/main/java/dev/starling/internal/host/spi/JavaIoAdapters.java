@@ -1,4 +1,4 @@
-package dev.starling.internal.host.libp2p.stream;
+package dev.starling.internal.host.spi;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;

@@ -1,11 +1,10 @@
-package dev.starling.internal.host.libp2p;
+package dev.starling.internal.host;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.crypto.CertificateRefused;
 import dev.starling.internal.core.crypto.ProofVerifier;
 import dev.starling.internal.core.crypto.RemoteCertificate;
-import dev.starling.internal.host.LruCache;
 
 /**
  * A verifier that caches the last few hundred valid signatures and certificates, because verifying them is up to a

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.spi;
+package dev.starling.internal.host.platform;
 
 import dev.starling.peer.World;
 import java.util.function.BooleanSupplier;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.libp2p.stream;
+package dev.starling.internal.host.transport;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.util.CloseCode;

@@ -1,6 +1,5 @@
-package dev.starling.internal.host.libp2p.stream;
+package dev.starling.internal.host.spi;
 
-import dev.starling.internal.host.spi.InternalStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 
