@@ -127,7 +127,8 @@ final class DatagramService implements HostProtocol {
 
     private @Nullable Route routeOrNull(PeerId to) {
         if (routes.size() >= PEERS_MAX && !routes.containsKey(to)) {
-            InternalHost.of(host).reached(new Limit(
+            InternalHost.of(host)
+                    .reached(new Limit(
                             "datagram-peers",
                             "refused the datagrams of another peer on " + protocol,
                             PEERS_MAX + " peers of one socket",

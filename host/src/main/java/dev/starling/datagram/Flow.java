@@ -1,8 +1,7 @@
 package dev.starling.datagram;
 
-import dev.starling.core.Env;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.libp2p.datagram.DatagramDrop;
 import dev.starling.internal.libp2p.datagram.FlowCodec;
@@ -17,8 +16,6 @@ import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,16 +36,14 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
     private final Route route;
     private final LinkLoop loop;
     private final @Nullable DatagramFrames frames;
-    private final LoopEnv<Output> env;
-    /** The outputs wait until the machine has returned, because a write can end the stream within the call. */
-    private final Deque<Output> outputs = new ArrayDeque<>(4);
 
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
     private volatile State state = State.OPENING;
 
     private @Nullable FlowMachine machine;
-    private LinkLoop.@Nullable Timer timer;
-    private long timerNs = Env.NEVER;
+    /** The outputs wait until the machine has returned, because a write can end the stream within the call. */
+    private @Nullable MachineDriver<Input, Output> driver;
+
     private @Nullable OpenedStream stream;
     private int frameId = FlowCodec.NO_FRAMES;
     private boolean everReady;
@@ -60,7 +55,6 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
         id = service.nextFlowId();
         loop = connection.loop();
         frames = Route.framesOf(connection);
-        env = new LoopEnv<>(loop, outputs::add);
     }
 
     /** Returns the use of an inbound stream that is reset at once. */
@@ -117,7 +111,7 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
         if (machine == null) {
             frameId = frames == null ? FlowCodec.NO_FRAMES : frames.register(this);
             machine = new FlowMachine(frameId, service.maxDelayNs, service.memory.newShare(0), loop.nowNs());
-            timer = loop.timer(this::onTimer);
+            driver = MachineDriver.of(loop, machine, this::onTimer, this::perform);
         }
         return machine;
     }
@@ -127,26 +121,15 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
             return;
         }
         FlowMachine flow = machine();
-        flow.handle(input, env.refreshTime());
-        for (Output next = outputs.poll(); next != null; next = outputs.poll()) {
-            perform(next);
-        }
-        if (state != State.CLOSED && flow.state() != State.CLOSED) {
-            // Most inputs postpone the deadline, and an early tick is cheaper than moving the timer each time.
-            if (flow.deadlineNs() < timerNs) {
-                timerNs = flow.deadlineNs();
-                Objects.requireNonNull(timer).at(timerNs);
-            }
-            if (flow.state() != state) {
-                state = flow.state();
-                everReady |= state == State.READY;
-                route.surveySoon();
-            }
+        Objects.requireNonNull(driver).feed(input);
+        if (state != State.CLOSED && flow.state() != State.CLOSED && flow.state() != state) {
+            state = flow.state();
+            everReady |= state == State.READY;
+            route.surveySoon();
         }
     }
 
     private void onTimer() {
-        timerNs = Env.NEVER;
         feed(new Input.Tick());
         pump();
     }
@@ -211,7 +194,7 @@ final class Flow implements StreamUse.Result<Boolean>, DatagramFrames.Receiver {
         }
         feed(new Input.End());
         state = State.CLOSED;
-        Objects.requireNonNull(timer).at(Env.NEVER);
+        Objects.requireNonNull(driver).stop();
         if (frames != null) {
             frames.unregister(frameId);
         }

@@ -3,7 +3,7 @@ package dev.starling.datagram;
 import dev.starling.core.Env;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.host.liveness.Claim;
 import dev.starling.internal.host.spi.InternalConnection;
@@ -58,8 +58,7 @@ final class Route implements Claim.Holder {
 
     // The host's event loop owns the remaining fields.
     private final RouteMachine machine = new RouteMachine();
-    private final LoopEnv<RouteMachine.Output> env;
-    private LinkLoop.@Nullable Timer timer;
+    private final MachineDriver<RouteMachine.Survey, RouteMachine.Output> driver;
     private List<HostConnection> connections = List.of();
     private @Nullable Claim claim;
     private boolean protectedFromTrimming;
@@ -69,7 +68,7 @@ final class Route implements Claim.Holder {
         this.peer = peer;
         host = service.host;
         loop = host.eventLoop();
-        env = new LoopEnv<>(loop, this::perform);
+        driver = MachineDriver.immediate(loop, machine, this::survey, this::perform);
         queue = new DatagramQueue<>(
                 QUEUE_BYTES_MAX,
                 service.memory.newShare(QUEUE_BYTES_MIN),
@@ -168,7 +167,8 @@ final class Route implements Claim.Holder {
     private void survey() {
         if (closed) {
             flows.forEach(Flow::close);
-            schedule(Env.NEVER);
+            driver.stop();
+            setActive(false);
             return;
         }
         // A demand after the following snapshot must find the flag cleared.
@@ -181,27 +181,22 @@ final class Route implements Claim.Holder {
         connections = host.connections().stream()
                 .filter(connection -> connection.remote().equals(peer) && connection.isOpen())
                 .toList();
-        machine.handle(
-                new RouteMachine.Survey(connections.stream().map(Route::path).toList(), describeFlows(), wanted),
-                env.refreshTime());
+        driver.feed(
+                new RouteMachine.Survey(connections.stream().map(Route::path).toList(), describeFlows(), wanted));
         connections = List.of();
         Flow flow = selected;
         if (flow != null && flow.state() == FlowMachine.State.READY) {
             waiters.forEach(waiter -> waiter.complete(flow.connection));
         }
-        schedule(machine.deadlineNs());
+        setActive(machine.deadlineNs() != Env.NEVER);
         if (!active && service.removeIfUnused(this)) {
             closed = true;
             clearQueue();
         }
     }
 
-    private void schedule(long deadlineNs) {
-        active = deadlineNs != Env.NEVER;
-        if (timer == null) {
-            timer = loop.timer(this::survey);
-        }
-        timer.at(deadlineNs);
+    private void setActive(boolean value) {
+        active = value;
         if (active) {
             claim = claim == null ? service.liveness.claim(peer, Need.DATAGRAMS, this) : claim;
             claim.set(machine.needsPath() ? Claim.Urgency.URGENT : Claim.Urgency.NONE);

@@ -10,7 +10,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.spi.InternalHost;
@@ -82,8 +82,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
 
     private final DhtClient client;
     private final DhtServer server;
-    private final LoopEnv<KadOutput> env;
-    private final LinkLoop.Timer timer;
+    private final MachineDriver<KadInput, KadOutput> driver;
     private final LinkLoop.Timer maintenanceTimer;
     private final InternalProtocolStore store;
     private final RunningQueries queries;
@@ -120,8 +119,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         client = new DhtClient(host, addressPolicy, options.protocols(), this::onOutcome, traffic);
         server = new DhtServer(host, options.protocols(), this::feed, traffic);
         LinkLoop home = host.eventLoop();
-        env = new LoopEnv<>(home, this::out);
-        timer = home.timer(() -> feed(new KadInput.Tick()));
+        driver = MachineDriver.immediate(home, machine, () -> feed(new KadInput.Tick()), this::out);
         maintenanceTimer = home.timer(this::runMaintenance);
 
         queries = new RunningQueries(
@@ -168,14 +166,14 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         if (ended) {
             return;
         }
-        observers.dht().input(machine, input);
-        machine.handle(input, env.refreshTime());
-        afterInput();
+        call(env -> {
+            observers.dht().input(machine, input);
+            machine.handle(input, env);
+        });
     }
 
-    private void afterInput() {
-        machine.cancelAbandonedRequests(client::cancelDial);
-        timer.at(machine.deadlineNs());
+    private void call(Consumer<Env<KadOutput>> step) {
+        driver.call(step.andThen(env -> machine.cancelAbandonedRequests(client::cancelDial)));
         int known = machine.members();
         if (known != status.routingTableSize()) {
             updateStatus();
@@ -202,8 +200,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     @Override
     public void onMerged(long sinceNs) {
         merges++;
-        machine.rejoin(sinceNs, env.refreshTime());
-        afterInput();
+        call(env -> machine.rejoin(sinceNs, env));
     }
 
     /** Returns how often a part of the network has become reachable again, which outdates the results of earlier queries. */
@@ -233,7 +230,10 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         host.incrementCounter(counter);
         Limit limit = limits.get(counter);
         if (limit != null) {
-            InternalHost.of(host).problems().limits().reached(limit, host.eventLoop().nowNs());
+            InternalHost.of(host)
+                    .problems()
+                    .limits()
+                    .reached(limit, host.eventLoop().nowNs());
         }
     }
 
@@ -491,7 +491,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     public void end() {
         persistRoutingTable();
         ended = true;
-        timer.at(Env.NEVER);
+        driver.stop();
         maintenanceTimer.at(Env.NEVER);
         unreachable.stop();
         unwatch.run();

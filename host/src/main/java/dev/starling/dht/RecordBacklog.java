@@ -1,7 +1,7 @@
 package dev.starling.dht;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.protocol.ProtocolHost;
 
 /** A record that a running query has yet to store on other nodes. Thread-safe. */

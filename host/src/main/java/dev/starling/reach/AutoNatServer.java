@@ -2,7 +2,6 @@ package dev.starling.reach;
 
 import static dev.starling.internal.core.util.Nanos.MINUTE;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -12,6 +11,7 @@ import dev.starling.internal.core.collections.RateTable;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.serving.FairShare;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.autonat.AutoNatV1Stream;
 import dev.starling.internal.libp2p.autonat.DialBackOrder;
 import dev.starling.internal.libp2p.autonat.DialBackResult;

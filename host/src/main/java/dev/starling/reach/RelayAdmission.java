@@ -1,6 +1,5 @@
 package dev.starling.reach;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.RelayLimits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -8,6 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.text.SettingHint;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.serving.FairShare;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.relay.RelayBook;
 import dev.starling.internal.libp2p.relay.RelayStatus;
 import dev.starling.peer.protocol.HostConnection;

@@ -3,7 +3,6 @@ package dev.starling.reach;
 import static dev.starling.internal.core.util.Nanos.SECOND;
 import static dev.starling.reach.RelayAdmission.ip;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.Refusal;
 import dev.starling.config.RelayLimits;
@@ -17,6 +16,7 @@ import dev.starling.internal.host.liveness.ReturnNotices;
 import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.ServiceMonitor;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.relay.RelayBook;
 import dev.starling.internal.libp2p.relay.RelayCodec;
 import dev.starling.internal.libp2p.relay.RelayMessage;

@@ -2,10 +2,10 @@ package dev.starling.reach;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.Problem;
 import dev.starling.internal.host.problems.TimedProblem;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package dev.starling.resumable;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.libp2p.StreamExceptions;
 import dev.starling.internal.host.serving.DrainableHandler;
 import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.resume.ResumeCodec;
 import dev.starling.internal.libp2p.resume.ResumeMachine;
 import dev.starling.peer.Connection;
@@ -74,7 +74,8 @@ public final class ResumableStreams {
         if (timeoutNs == 0) {
             return peer.handle(protocol, handler);
         }
-        DrainableHandler drainable = DrainableHandler.of(host, InternalHost.of(host).inFlight(), handler);
+        DrainableHandler drainable =
+                DrainableHandler.of(host, InternalHost.of(host).inFlight(), handler);
         // The resumable variant comes first, so that no identify message lists only the ordinary one.
         Subscription resumable = host.add(new HostProtocol() {
             @Override

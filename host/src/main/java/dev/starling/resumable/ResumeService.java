@@ -68,7 +68,9 @@ final class ResumeService implements StreamOwner, StreamRetirement {
 
     void streamEvicted() {
         count("stream-evicted");
-        InternalHost.of(host).reached(MemoryLimits.stalledStream(InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS)));
+        InternalHost.of(host)
+                .reached(MemoryLimits.stalledStream(
+                        InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS)));
     }
 
     void listenerFailed(RuntimeException cause) {

@@ -7,7 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.SignedEnvelope;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.serving.Succession;
@@ -48,7 +48,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the gossipsub state machine on a host, with its streams, its heartbeat timer and the pending publications. Runs
@@ -69,9 +68,8 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     private final LinkLoop home;
     private final GossipConfig config;
     private final GossipMachine machine;
-    private final Deque<GossipOutput> outputs = new ArrayDeque<>();
     private final Deque<Runnable> afterOutputs = new ArrayDeque<>(0);
-    private final LoopEnv<GossipOutput> env;
+    private final MachineDriver<GossipInput, GossipOutput> driver;
     private final NeighbourStreams streams;
     private final Map<PeerId, Identified> identifyByPeer = new HashMap<>();
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
@@ -82,7 +80,6 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     private final SequenceReservation sequences;
     private final TopicLimits limits;
     private final TopicProblems problems;
-    private LinkLoop.@Nullable Timer timer;
     private boolean stopped;
     private Optional<Bytes> lastPublished = Optional.empty();
     private volatile boolean nearby;
@@ -95,7 +92,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         observers = InternalHost.of(host).observers();
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
-        env = new LoopEnv<>(home, outputs::add);
+        driver = MachineDriver.of(home, machine, this::onHeartbeat, this::perform);
         sequences = new SequenceReservation(host.protocolStore(TAG));
         limits = new TopicLimits(host, config.limits());
         streams = new NeighbourStreams(host, config, this);
@@ -119,20 +116,18 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     }
 
     private void feed(GossipInput input) {
-        machine.handle(input, env.refreshTime());
-        performOutputs();
+        call(env -> machine.handle(input, env));
     }
 
-    private void performOutputs() {
-        for (GossipOutput output = outputs.poll(); output != null; output = outputs.poll()) {
-            perform(output);
-        }
+    private void onHeartbeat() {
+        streams.onHeartbeat();
+        feed(new GossipInput.Tick());
+    }
+
+    private void call(Consumer<Env<GossipOutput>> step) {
+        driver.call(step);
         for (Runnable task = afterOutputs.poll(); task != null; task = afterOutputs.poll()) {
             task.run();
-        }
-        LinkLoop.Timer heartbeat = timer;
-        if (heartbeat != null) {
-            heartbeat.at(machine.deadlineNs());
         }
     }
 
@@ -158,10 +153,6 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
 
     @Override
     public void begin(ProtocolHost same) {
-        timer = home.timer(() -> {
-            streams.onHeartbeat();
-            feed(new GossipInput.Tick());
-        });
         sequences.restore(home::execute, home.epochMs(), machine::continueAfter);
         peerFinder.begin();
     }
@@ -202,10 +193,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     public void end() {
         stopped = true;
         identifyByPeer.clear();
-        LinkLoop.Timer heartbeat = timer;
-        if (heartbeat != null) {
-            heartbeat.at(Env.NEVER);
-        }
+        driver.stop();
         peerFinder.end();
         problems.cancel();
         streams.stop();
@@ -233,12 +221,13 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
                         ? IdForm.PEER_ID
                         : IdForm.ofAgent(known.message().agentVersion().orElse("")),
                 host.isBootstrapPeer(peer));
-        long refusals = machine.counted(GossipCount.TOO_MANY);
-        machine.replaceStream(up, env.refreshTime());
-        if (machine.counted(GossipCount.TOO_MANY) > refusals) {
-            limits.onNeighbourRefused();
-        }
-        performOutputs();
+        call(env -> {
+            long refusals = machine.counted(GossipCount.TOO_MANY);
+            machine.replaceStream(up, env);
+            if (machine.counted(GossipCount.TOO_MANY) > refusals) {
+                limits.onNeighbourRefused();
+            }
+        });
         passRecord(peer);
     }
 
@@ -343,10 +332,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
             topic.backlog.onNeighbourLost();
             peerFinder.onNeighbourLost(topic.name(), peer, /* unsubscribed= */ stream != null);
         } else if (peerFinder.onNeighbour(topic.name(), peer)) {
-            afterOutputs.add(() -> {
-                machine.graft(topic.name(), peer, env.refreshTime());
-                performOutputs();
-            });
+            afterOutputs.add(() -> call(env -> machine.graft(topic.name(), peer, env)));
         }
     }
 

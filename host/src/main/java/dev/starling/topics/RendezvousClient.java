@@ -344,7 +344,10 @@ final class RendezvousClient implements HostProtocol, Discovery {
                     "the rendezvous point " + point.connection.remote() + " refused a request for a topic",
                     "reached there while this peer has " + point.session.registrations() + " registrations",
                     "raise the limit that the point's log names, or upgrade a seed that allows only 32");
-            InternalHost.of(host).problems().limits().reached(limit, host.eventLoop().nowNs());
+            InternalHost.of(host)
+                    .problems()
+                    .limits()
+                    .reached(limit, host.eventLoop().nowNs());
         }
     }
 

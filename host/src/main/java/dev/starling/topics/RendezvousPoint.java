@@ -2,13 +2,13 @@ package dev.starling.topics;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.RendezvousLimits;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.collections.ExpiringMap;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.serving.StarlingPeers;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.rendezvous.RendezvousBook;
 import dev.starling.internal.libp2p.rendezvous.RendezvousCodec;
 import dev.starling.internal.libp2p.rendezvous.RendezvousMessage;
@@ -82,7 +82,10 @@ public final class RendezvousPoint implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         running = configured == null
-                ? new Running(given, limitsFor(InternalHost.of(given).budgets().heapBytes()), "give the JVM a larger heap (-Xmx)")
+                ? new Running(
+                        given,
+                        limitsFor(InternalHost.of(given).budgets().heapBytes()),
+                        "give the JVM a larger heap (-Xmx)")
                 : new Running(given, configured, "raise it (RendezvousLimits)");
     }
 
@@ -189,7 +192,10 @@ public final class RendezvousPoint implements HostProtocol {
                                     + " requests and 30 new peer records a minute for each peer",
                             remedy);
             };
-            InternalHost.of(host).problems().limits().reached(limit, host.eventLoop().nowNs());
+            InternalHost.of(host)
+                    .problems()
+                    .limits()
+                    .reached(limit, host.eventLoop().nowNs());
         }
     }
 

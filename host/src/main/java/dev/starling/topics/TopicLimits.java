@@ -1,8 +1,8 @@
 package dev.starling.topics;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.GossipConfig;
 import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.protocol.ProtocolHost;
 
 /** Reports what the limits of topics drop or refuse. Thread-safe. */
@@ -87,6 +87,9 @@ final class TopicLimits {
     }
 
     private void report(int events, Limit limit) {
-        InternalHost.of(host).problems().limits().reached(limit, events, host.eventLoop().nowNs());
+        InternalHost.of(host)
+                .problems()
+                .limits()
+                .reached(limit, events, host.eventLoop().nowNs());
     }
 }

@@ -2,11 +2,11 @@ package dev.starling.topics;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.Problem;
 import dev.starling.internal.host.problems.TimedProblem;
 import dev.starling.internal.host.problems.WarningQuota;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashMap;
 import java.util.Map;

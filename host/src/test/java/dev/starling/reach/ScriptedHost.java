@@ -1,10 +1,10 @@
 package dev.starling.reach;
 
-import dev.starling.internal.host.problems.Limit;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.ListenIp;
+import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.libp2p.IdentifyMessage;
@@ -136,7 +136,9 @@ final class ScriptedHost {
             case "isBootstrapPeer" -> bootstrapPeers.contains((PeerId) arguments[0]);
             case "problems" -> new ProblemLog((level, message) -> logged.add(message));
             case "reached" -> {
-                new ProblemLog((level, message) -> logged.add(message)).limits().reached((Limit) arguments[0], loop.nowNs());
+                new ProblemLog((level, message) -> logged.add(message))
+                        .limits()
+                        .reached((Limit) arguments[0], loop.nowNs());
                 yield null;
             }
             case "listenIp" -> ListenIp.NONE;

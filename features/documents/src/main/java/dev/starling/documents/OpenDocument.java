@@ -2,7 +2,6 @@ package dev.starling.documents;
 
 import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
@@ -17,6 +16,7 @@ import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.DocumentProvider;
 import dev.starling.internal.documents.sync.StagedUpdate;
 import dev.starling.internal.host.serving.Succession;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;

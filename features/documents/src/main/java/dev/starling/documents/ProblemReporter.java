@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -106,7 +106,10 @@ final class ProblemReporter {
     }
 
     static void reached(ProtocolHost host, Limit limit) {
-        InternalHost.of(host).problems().limits().reached(limit, host.eventLoop().nowNs());
+        InternalHost.of(host)
+                .problems()
+                .limits()
+                .reached(limit, host.eventLoop().nowNs());
     }
 
     void count(String event) {

@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.concurrent.atomic.AtomicLong;

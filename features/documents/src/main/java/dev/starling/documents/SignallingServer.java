@@ -1,6 +1,5 @@
 package dev.starling.documents;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
@@ -9,6 +8,7 @@ import dev.starling.internal.documents.rooms.RoomRefusal;
 import dev.starling.internal.documents.rooms.SignalInput;
 import dev.starling.internal.documents.rooms.SignalMachine;
 import dev.starling.internal.documents.rooms.SignalOutput;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.topics.Gossip;

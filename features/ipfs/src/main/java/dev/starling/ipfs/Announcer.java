@@ -1,12 +1,12 @@
 package dev.starling.ipfs;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.internal.core.retry.Backoff;
 import dev.starling.internal.core.util.Nanos;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.ipfs.ipld.Blocks;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.PeerException;

@@ -1,6 +1,5 @@
 package dev.starling.ipfs;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.encoding.Cid;
@@ -8,6 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.serving.Succession;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.ipfs.exchange.Exchange;
 import dev.starling.internal.ipfs.exchange.Routing;
 import dev.starling.internal.ipfs.ipld.Blocks;

@@ -1,6 +1,5 @@
 package dev.starling.seed;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.TurnCredentials;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -15,6 +14,7 @@ import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.host.listen.VirtualHost;
 import dev.starling.internal.host.netcheck.AddressScope;
 import dev.starling.internal.host.protocol.TextStreams;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.http.address.HostAddresses;
 import dev.starling.internal.nat.turn.TurnServerMachine;
 import dev.starling.internal.nat.turn.TurnUsers;

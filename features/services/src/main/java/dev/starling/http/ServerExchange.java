@@ -1,6 +1,5 @@
 package dev.starling.http;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.core.http.Head;
 import dev.starling.internal.core.http.HeadReader;
 import dev.starling.internal.core.http.HttpException;
@@ -10,6 +9,7 @@ import dev.starling.internal.host.http.BodyOutput;
 import dev.starling.internal.host.http.Exchange;
 import dev.starling.internal.host.http.ResponseHead;
 import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.services.Deadline;
 import dev.starling.internal.services.Failures;
 import dev.starling.peer.PeerException;
@@ -118,7 +118,8 @@ final class ServerExchange {
     }
 
     private void reportSize(boolean ofHead) {
-        InternalHost.of(host).reached(new Limit(
+        InternalHost.of(host)
+                .reached(new Limit(
                         "http-request-size",
                         "refused an HTTP request",
                         ofHead

@@ -1,12 +1,12 @@
 package dev.starling.rpc;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.internal.services.Deadline;
 import dev.starling.internal.services.Failures;
@@ -46,7 +46,8 @@ final class RpcServer<Q, R> implements StreamHandler {
         this.allowed = allowed;
         this.handler = handler;
         callsMax = method.callsMax.orElse(CALLS_PER_CONNECTION
-                * DefaultSwarmConfig.inboundConnections(InternalHost.of(host).budgets().heapBytes()));
+                * DefaultSwarmConfig.inboundConnections(
+                        InternalHost.of(host).budgets().heapBytes()));
         requests = InternalHost.of(host).budgets().get(HeapBudgets.Use.MESSAGES);
         responses = InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS);
     }

@@ -1,9 +1,9 @@
 package dev.starling.sockets;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.text.Times;
 import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.services.Signal;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -132,7 +132,8 @@ final class StreamServerSocket extends ServerSocket {
                 return false;
             }
             if (queue.size() >= backlog) {
-                InternalHost.of(host).reached(new Limit(
+                InternalHost.of(host)
+                        .reached(new Limit(
                                 "socket-backlog",
                                 "refused a socket connection for " + protocol,
                                 backlog + " connections that wait to be accepted",

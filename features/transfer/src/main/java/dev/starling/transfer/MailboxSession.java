@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import dev.starling.core.Env;
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;
@@ -43,8 +43,7 @@ final class MailboxSession implements AutoCloseable {
     private final List<String> failures = new ArrayList<>();
 
     private final WormholeMachine machine;
-    private final LinkLoop.Timer timer;
-    private final LoopEnv<WormholeOutput> env;
+    private final MachineDriver<WormholeInput, WormholeOutput> driver;
     private final MessageQueue<WormholeOutput> events;
     /** The current connection. Events of earlier connections are ignored. */
     private @Nullable ServerConnection connection;
@@ -76,8 +75,8 @@ final class MailboxSession implements AutoCloseable {
         machine = new WormholeMachine(plan);
         events = new MessageQueue<>(host);
         ended = host.pending();
-        env = new LoopEnv<>(host.eventLoop(), this::perform);
-        timer = host.eventLoop().timer(() -> handle(new WormholeInput.Tick()));
+        driver = MachineDriver.immediate(
+                host.eventLoop(), machine, () -> handle(new WormholeInput.Tick()), this::perform);
         retryTimer = host.eventLoop().timer(this::connect);
         deadlineTimer = host.eventLoop().timer(this::onDeadline);
         long startNs = host.eventLoop().nowNs();
@@ -110,8 +109,7 @@ final class MailboxSession implements AutoCloseable {
     }
 
     private void handle(WormholeInput input) {
-        machine.handle(input, env.refreshTime());
-        timer.at(machine.deadlineNs());
+        driver.feed(input);
     }
 
     private void perform(WormholeOutput output) {

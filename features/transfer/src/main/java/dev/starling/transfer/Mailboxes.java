@@ -1,6 +1,5 @@
 package dev.starling.transfer;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.AllowList;
 import dev.starling.config.MailboxLimits;
 import dev.starling.config.Refusal;
@@ -14,6 +13,7 @@ import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.host.serving.ServiceMonitor;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.transfer.wormhole.mailbox.MailboxInput;
 import dev.starling.internal.transfer.wormhole.mailbox.MailboxOutput;
@@ -66,7 +66,7 @@ public final class Mailboxes implements TextServer {
         this.limits = limits;
         server = new MailboxServer(limits, notice);
         protocolStore = host.protocolStore(STORE_NAME);
-        driver = new MachineDriver<>(host.eventLoop(), server, new MailboxInput.Tick(), this::perform);
+        driver = MachineDriver.immediate(host.eventLoop(), server, this::tick, this::perform);
         persistTimer = host.eventLoop().timer(this::persist);
         host.eventLoop().execute(() -> restore(protocolStore.readBlob()));
         InternalProtocolStore.of(protocolStore)
@@ -164,7 +164,8 @@ public final class Mailboxes implements TextServer {
     }
 
     private void reportConnections(String effect) {
-        InternalHost.of(host).reached(new Limit(
+        InternalHost.of(host)
+                .reached(new Limit(
                         "mailbox-connections",
                         effect,
                         connectionsMax == Integer.MAX_VALUE
@@ -176,18 +177,21 @@ public final class Mailboxes implements TextServer {
 
     private void reportStorage() {
         boolean tooMany = server.mailboxes() >= limits.mailboxes();
-        InternalHost.of(host).reached(tooMany
-                        ? new Limit(
-                                "mailboxes",
-                                "refused to open a mailbox",
-                                limits.mailboxes() + " mailboxes",
-                                SettingHint.MAILBOXES.after("raise the limit"))
-                        : new Limit(
-                                "mailbox-storage",
-                                "refused to store a mailbox message",
-                                limits.bytes() + " bytes in all mailboxes, and " + limits.mailboxBytes() + " in one",
-                                SettingHint.MAILBOX_STORAGE.after(
-                                        "run another server, or raise the limit if it is below its maximum")));
+        InternalHost.of(host)
+                .reached(
+                        tooMany
+                                ? new Limit(
+                                        "mailboxes",
+                                        "refused to open a mailbox",
+                                        limits.mailboxes() + " mailboxes",
+                                        SettingHint.MAILBOXES.after("raise the limit"))
+                                : new Limit(
+                                        "mailbox-storage",
+                                        "refused to store a mailbox message",
+                                        limits.bytes() + " bytes in all mailboxes, and " + limits.mailboxBytes()
+                                                + " in one",
+                                        SettingHint.MAILBOX_STORAGE.after(
+                                                "run another server, or raise the limit if it is below its maximum")));
     }
 
     private boolean isAllowed(Optional<IpAddress> address) {
@@ -289,6 +293,10 @@ public final class Mailboxes implements TextServer {
     }
 
     // ---- on the host's event loop
+
+    private void tick() {
+        driver.feed(new MailboxInput.Tick());
+    }
 
     private void perform(MailboxOutput output) {
         switch (output) {

@@ -1,9 +1,9 @@
 package dev.starling.transfer;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;

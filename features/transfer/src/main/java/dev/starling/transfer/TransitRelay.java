@@ -1,6 +1,5 @@
 package dev.starling.transfer;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.AllowList;
 import dev.starling.config.ImmutableSettings;
 import dev.starling.config.Refusal;
@@ -19,6 +18,7 @@ import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.ServiceMonitor;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.transfer.wormhole.transit.RelayDesk;
 import dev.starling.internal.transfer.wormhole.transit.TransitKeys;
 import dev.starling.peer.DrainReport.CutOff;
@@ -194,7 +194,8 @@ public final class TransitRelay implements AutoCloseable {
                 end -> FairShare.holder(end.address),
                 FairShare.holder(newcomer.address),
                 Comparator.comparing((Client end) -> end.other != null).thenComparingLong(end -> -end.number));
-        InternalHost.of(host).reached(new Limit(
+        InternalHost.of(host)
+                .reached(new Limit(
                         "transit-connections",
                         victim.isPresent()
                                 ? "closed a transit connection for a new one"
@@ -303,7 +304,9 @@ public final class TransitRelay implements AutoCloseable {
             address = link.remoteAddress().endpoint().map(Endpoint::ip);
             timer = link.loop().timer(this::due);
             backlog = memory.backlog(() -> link.loop().execute(() -> {
-                InternalHost.of(host).reached(MemoryLimits.of("unread-data", "closed a transit connection whose reader had stalled", memory));
+                InternalHost.of(host)
+                        .reached(MemoryLimits.of(
+                                "unread-data", "closed a transit connection whose reader had stalled", memory));
                 refuse(this, Refusal.FULL);
             }));
         }

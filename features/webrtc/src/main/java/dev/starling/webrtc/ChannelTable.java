@@ -1,10 +1,10 @@
 package dev.starling.webrtc;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.problems.MemoryLimits;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.webrtc.datachannel.Channel;
 import dev.starling.internal.webrtc.datachannel.Session;
 import dev.starling.internal.webrtc.dtls.Fingerprint;
@@ -163,7 +163,9 @@ final class ChannelTable implements SessionRunner.Handler {
         // The host's loop outlasts the session, whose unread messages can still be evicted.
         return window.new Account(() -> host.eventLoop().execute(() -> {
             host.incrementCounter("webrtc-channel-evicted");
-            InternalHost.of(host).reached(MemoryLimits.stalledStream(InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS)));
+            InternalHost.of(host)
+                    .reached(MemoryLimits.stalledStream(
+                            InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS)));
             channel.evict();
             close(channel);
         }));

@@ -3,13 +3,13 @@ package dev.starling.webrtc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.TurnLimits;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.nat.turn.TurnServerMachine;
 import dev.starling.internal.nat.turn.TurnUsers;
 import dev.starling.internal.simulator.SimNode;

@@ -1,6 +1,5 @@
 package dev.starling.sim;
 
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.Callbacks;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
@@ -8,6 +7,7 @@ import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.peer.PeerHost;
 import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.simulator.SimHost;
 import dev.starling.internal.simulator.Simulator;

@@ -1,10 +1,10 @@
 package dev.starling.sim;
 
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.serving.Drain;
 import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.simulator.MemoryStore;

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.RelayLimits;
 import dev.starling.datagram.Datagram;
@@ -15,6 +14,7 @@ import dev.starling.datagram.PeerDatagramSocket;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

@@ -3,9 +3,9 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

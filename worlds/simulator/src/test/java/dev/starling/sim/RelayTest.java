@@ -3,12 +3,12 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.RelayLimits;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

@@ -1,6 +1,5 @@
 package dev.starling.net;
 
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ChaCha20Poly1305;
@@ -14,6 +13,7 @@ import dev.starling.internal.host.platform.Uninterruptibly;
 import dev.starling.internal.host.platform.Variables;
 import dev.starling.internal.host.serving.Drain;
 import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.http.tls.WebTlsOptions;

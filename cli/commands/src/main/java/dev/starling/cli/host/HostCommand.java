@@ -1,6 +1,5 @@
 package dev.starling.cli.host;
 
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
@@ -22,6 +21,7 @@ import dev.starling.cli.session.WebRtcSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.Perf;
 import dev.starling.internal.host.listen.DualStack;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -195,8 +195,7 @@ public final class HostCommand extends CliCommand {
                     o.mdns(mdns).dialMdnsPeers(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));
                     // The log reports a wrong peer id too.
-                    o.onWrongBootstrap(warning -> {})
-                            .protocol(new LogRedirection((level, line) -> console.note(line)));
+                    o.onWrongBootstrap(warning -> {}).protocol(new LogRedirection((level, line) -> console.note(line)));
                     browsers.accept(o);
                 });
                 events) {

@@ -1,6 +1,5 @@
 package dev.starling.cli.session;
 
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -15,6 +14,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.host.bootstrap.RememberedPeers;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.host.serving.Succession;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
 import dev.starling.node.profile.RememberedPeersFile;

@@ -1,6 +1,5 @@
 package dev.starling.cli.session;
 
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.SeedFolder;
 import dev.starling.node.profile.UserFolders;

@@ -1,10 +1,10 @@
 package dev.starling.node.host;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.control.ControlChannel;
@@ -236,7 +236,9 @@ final class ControlServer {
         ServiceRequest service = ControlProtocol.service(request);
         try (TunnelHost.OpenService open = host.open(service, noticesTo(channel, host));
                 // The stream can finish before its last bytes have reached the client.
-                InFlight.Work _ = InternalHost.of(ProtocolHost.of(host.peer())).inFlight().hold(Tunnels.protocol(service.name()))) {
+                InFlight.Work _ = InternalHost.of(ProtocolHost.of(host.peer()))
+                        .inFlight()
+                        .hold(Tunnels.protocol(service.name()))) {
             carry(channel, open.stream(), open::awaitFinished);
         }
     }

@@ -1,11 +1,11 @@
 package dev.starling.node.host;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.internal.host.problems.LimitLog;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.net.tunnel.Exposure;
 import dev.starling.net.tunnel.Forwarding;

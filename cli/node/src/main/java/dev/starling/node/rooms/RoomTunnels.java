@@ -1,10 +1,10 @@
 package dev.starling.node.rooms;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

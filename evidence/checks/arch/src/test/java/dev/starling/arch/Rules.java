@@ -154,8 +154,7 @@ final class Rules {
                         DescribedPredicate.<JavaClass>describe(
                                 "internal", type -> !exported.contains(type.getPackageName())),
                         DescribedPredicate.<JavaClass>describe(
-                                "public",
-                                type -> exported.contains(type.getPackageName())))
+                                "public", type -> exported.contains(type.getPackageName())))
                 .ignoreDependency(
                         JavaClass.Predicates.resideInAPackage(root + ".peer.protocol"),
                         JavaClass.Predicates.resideInAPackage(root + ".peer"))

@@ -3,8 +3,8 @@ package dev.starling.simulation;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.Peer;
@@ -74,7 +74,8 @@ class AccountsExtensionTest {
         @Test
         @EndsBusy("a sample")
         void losesLease() {
-            InternalHost.of(ProtocolHost.of(server)).budgets()
+            InternalHost.of(ProtocolHost.of(server))
+                    .budgets()
                     .get(HeapBudgets.Use.BUFFERS)
                     .lease()
                     .resize(100);

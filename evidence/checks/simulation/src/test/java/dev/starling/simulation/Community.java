@@ -5,9 +5,9 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;

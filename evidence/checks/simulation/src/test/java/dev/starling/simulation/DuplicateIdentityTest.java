@@ -4,8 +4,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.seed.Seed;

@@ -6,9 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.documents.Documents;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.Peer;

@@ -4,8 +4,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.internal.host.spi.InternalPeer;
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.MailboxLimits;
 import dev.starling.config.RelayLimits;
@@ -15,6 +13,8 @@ import dev.starling.config.TurnLimits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.internal.nat.turn.TurnClientMachine;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;

@@ -1,10 +1,10 @@
 package dev.starling.simulation;
 
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.dht.Dht;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.protocol.HostProtocol;

@@ -6,9 +6,9 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.config.RendezvousLimits;
 import dev.starling.config.SwarmConfig;
+import dev.starling.internal.host.spi.LogRedirection;
 import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.libp2p.Verdict;
 import dev.starling.peer.Peer;

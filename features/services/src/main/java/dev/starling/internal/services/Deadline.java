@@ -68,7 +68,9 @@ public final class Deadline {
 
     /** Makes a drain wait for a request that has no stream yet. Closing the peer aborts it. */
     private static InFlight.Work opening(Peer peer, Multiaddr address, String protocol) {
-        return InternalHost.of(ProtocolHost.of(peer)).inFlight().begin(new CutOff(protocol, address.peerId(), true), () -> {});
+        return InternalHost.of(ProtocolHost.of(peer))
+                .inFlight()
+                .begin(new CutOff(protocol, address.peerId(), true), () -> {});
     }
 
     /** Opens a stream on a connection, and waits for the confirmation of its protocol. */

@@ -1,7 +1,7 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;

@@ -1,9 +1,9 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.serving.Drain;
 import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;

@@ -1,8 +1,8 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.net.tunnel.UnansweredRequests.Request;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;

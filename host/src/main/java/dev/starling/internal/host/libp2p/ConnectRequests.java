@@ -110,7 +110,7 @@ final class ConnectRequests implements ConnectMachine.Host {
         Request running = new Request(request, startNs, callback);
         open.add(running);
         started.accept(running);
-        running.driver.feed(new ConnectInput.Tick());
+        running.tick();
     }
 
     /** Returns whether the application has supplied an address, rather than a remote peer or the peer store. */
@@ -124,10 +124,7 @@ final class ConnectRequests implements ConnectMachine.Host {
 
     /** Lets the searches check whether a peer that could help them is still expected. */
     void reevaluate() {
-        open.stream()
-                .filter(request -> request.machine.needsSearch())
-                .toList()
-                .forEach(request -> request.driver.feed(new ConnectInput.Tick()));
+        open.stream().filter(request -> request.machine.needsSearch()).toList().forEach(Request::tick);
     }
 
     /** Fails all pending requests after the world has closed the links. The bootstrap dialer has stopped, and needs no result. */
@@ -235,7 +232,11 @@ final class ConnectRequests implements ConnectMachine.Host {
             this.request = request;
             this.callback = callback;
             machine = new ConnectMachine(request, ConnectRequests.this, startNs);
-            driver = new MachineDriver<>(home, machine, new ConnectInput.Tick(), this::perform);
+            driver = MachineDriver.immediate(home, machine, this::tick, this::perform);
+        }
+
+        void tick() {
+            driver.feed(new ConnectInput.Tick());
         }
 
         private void perform(ConnectOutput output) {
@@ -294,6 +295,7 @@ final class ConnectRequests implements ConnectMachine.Host {
             driver.stop();
             supplied.forEach(
                     address -> trusted.computeIfPresent(address, (key, count) -> count > 1 ? count - 1 : null));
+            supplied.clear();
             if (open.remove(this)) {
                 result.run();
             }

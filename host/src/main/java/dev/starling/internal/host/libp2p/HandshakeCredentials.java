@@ -1,9 +1,9 @@
 package dev.starling.internal.host.libp2p;
 
-import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.HostCertificates;
+import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.internal.libp2p.security.NoiseLimits;
 import dev.starling.internal.libp2p.security.NoiseMachine;
 import dev.starling.internal.libp2p.security.NoiseSetup;

@@ -1,12 +1,12 @@
 package dev.starling.internal.host.libp2p;
 
-import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.config.YamuxConfig;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.simulation.HandshakeSecrets;
+import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.ObservedDriver;
 import dev.starling.internal.host.WaitPoint;
@@ -15,7 +15,6 @@ import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.internal.host.libp2p.identify.PeerRecordCache;
 import dev.starling.internal.host.libp2p.resources.StreamShares;
-import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.listen.OptionalListeners;
@@ -25,6 +24,7 @@ import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Alarms;
 import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.host.spi.InternalStore;
@@ -175,7 +175,11 @@ public final class Libp2pHost implements AutoCloseable {
      */
     public void listen() {
         options.peerOptions().libp2pListenAddresses().forEach(this::bind);
-        OptionalListeners.of(options.peerOptions().defaultLibp2pListenAddresses(), options.peerOptions().protocols(), links.world()).forEach(this::listenIfPossible);
+        OptionalListeners.of(
+                        options.peerOptions().defaultLibp2pListenAddresses(),
+                        options.peerOptions().protocols(),
+                        links.world())
+                .forEach(this::listenIfPossible);
         hostAddresses.bind();
         List<Multiaddr> bound = hostAddresses.bound();
         links.hostLoop().execute(() -> {

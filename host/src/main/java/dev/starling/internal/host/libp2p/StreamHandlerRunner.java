@@ -2,8 +2,8 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
-import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.observe.PeerObservers;
+import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.StreamHandler;
 import java.io.IOException;

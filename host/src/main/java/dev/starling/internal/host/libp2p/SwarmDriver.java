@@ -1,8 +1,6 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.Env;
-import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
@@ -127,25 +125,14 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
         outboundOnly = options.peerOptions().outboundOnly()
                 ? new OutboundOnly(home, established.all(), bootstrap, requests::isSearching, requests::submit)
                 : null;
-        driver = new MachineDriver<>(home, new ObservedSwarm(), new SwarmInput.Tick(), this::out);
+        driver = MachineDriver.immediate(home, machine, () -> feed(new SwarmInput.Tick()), this::out);
     }
 
     private void feed(SwarmInput input) {
-        driver.feed(input);
-    }
-
-    /** Shows each input to the observers when the machine takes it. */
-    private final class ObservedSwarm implements Machine<SwarmInput, SwarmOutput> {
-        @Override
-        public void handle(SwarmInput input, Env<? super SwarmOutput> env) {
+        driver.call(env -> {
             host.observers().swarmInput(input);
             machine.handle(input, env);
-        }
-
-        @Override
-        public long deadlineNs() {
-            return machine.deadlineNs();
-        }
+        });
     }
 
     /** Runs a task on the host's event loop, immediately if the caller is already on it. */

@@ -88,7 +88,8 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
     }
 
     /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
-    public static List<OptionalListeners> of(List<Multiaddr> byDefault, List<HostProtocol> protocols, LinkDriver world) {
+    public static List<OptionalListeners> of(
+            List<Multiaddr> byDefault, List<HostProtocol> protocols, LinkDriver world) {
         List<OptionalListeners> all = new ArrayList<>();
         List<Multiaddr> defaults = new ArrayList<>(byDefault);
         for (Multiaddr address : List.copyOf(defaults)) {

@@ -537,7 +537,8 @@ public final class Liveness implements PathChoice {
             return;
         }
         if (logLines.take(1, loop().nowNs())) {
-            InternalHost.of(host()).problems()
+            InternalHost.of(host())
+                    .problems()
                     .alert("the streams with " + old.remote() + " move to " + successor.remoteAddress() + ", because "
                             + why);
         }

@@ -2,10 +2,10 @@ package dev.starling.internal.host.liveness;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.libp2p.liveness.Evidence;
 import dev.starling.internal.libp2p.liveness.LivenessInput;
 import dev.starling.internal.libp2p.liveness.Medium;

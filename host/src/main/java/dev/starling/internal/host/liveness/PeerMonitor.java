@@ -3,7 +3,7 @@ package dev.starling.internal.host.liveness;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.liveness.Claim.Urgency;
 import dev.starling.internal.host.liveness.KnownRoutes.Relay;
 import dev.starling.internal.host.serving.StarlingPeers;
@@ -21,7 +21,6 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,8 +52,7 @@ final class PeerMonitor {
     private final Liveness liveness;
     private final ProtocolHost host;
     private final LivenessMachine machine;
-    private final LoopEnv<LivenessOutput> env;
-    private final LinkLoop.Timer timer;
+    private final MachineDriver<LivenessInput, LivenessOutput> driver;
     private final Map<Relay, Claim> relays = new LinkedHashMap<>();
     private final List<Attempt> attempts = new ArrayList<>(0);
     /** The callers that wait for a connection to respond. */
@@ -72,8 +70,7 @@ final class PeerMonitor {
         this.peer = peer;
         host = liveness.host();
         machine = new LivenessMachine(() -> liveness.mayReplace(peer), liveness::mayTry);
-        env = new LoopEnv<>(liveness.loop(), this::perform);
-        timer = liveness.loop().timer(() -> step(null));
+        driver = MachineDriver.immediate(liveness.loop(), machine, () -> step(null), this::perform);
         host.connections().stream().filter(one -> one.remote().equals(peer)).forEach(this::add);
         submit(null);
     }
@@ -155,6 +152,7 @@ final class PeerMonitor {
     /** Gives the machine a snapshot, and then the event if there is one. */
     void step(@Nullable LivenessInput event) {
         if (!liveness.runs(this)) {
+            driver.stop();
             return;
         }
         liveness.checkClock();
@@ -168,12 +166,14 @@ final class PeerMonitor {
         if (connections.values().removeIf(one -> !one.connection.isOpen() && !one.probing)) {
             changed();
         }
-        machine.handle(snapshot(), env.refreshTime());
-        if (event != null) {
-            machine.handle(event, env);
-        }
-        timer.at(machine.deadlineNs());
+        driver.call(env -> {
+            machine.handle(snapshot(), env);
+            if (event != null) {
+                machine.handle(event, env);
+            }
+        });
         if (connections.isEmpty() && claims.isEmpty()) {
+            driver.stop();
             liveness.forget(peer);
         }
     }
@@ -255,7 +255,7 @@ final class PeerMonitor {
             case LivenessOutput.Probe(long id) ->
                 path(id).probe(
                                 connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection)),
-                                env.nowNs());
+                                liveness.loop().nowNs());
             case LivenessOutput.Abort(long id, long receiveCount, Evidence evidence) ->
                 path(id).abort(receiveCount, evidence);
             case LivenessOutput.DialAlternative(long id, boolean circuits) -> dialAlternative(path(id), circuits);
@@ -347,10 +347,10 @@ final class PeerMonitor {
                         .map(relay -> relay.circuitTo(peer))
                         .toList()
                 : liveness.routes.direct(peer).map(List::of).orElseGet(this::claimedAddresses);
-        attempts.removeIf(attempt -> attempt.endNs() < env.nowNs());
+        attempts.removeIf(attempt -> attempt.endNs() < liveness.loop().nowNs());
         if (!addresses.isEmpty()) {
-            attempts.add(
-                    new Attempt(env.nowNs() + timeoutNs, InternalHost.of(host).redial(peer, addresses, timeoutNs)));
+            attempts.add(new Attempt(
+                    liveness.loop().nowNs() + timeoutNs, InternalHost.of(host).redial(peer, addresses, timeoutNs)));
         }
     }
 
@@ -404,7 +404,7 @@ final class PeerMonitor {
                 .isPresent()) {
             return;
         }
-        long promptNs = env.nowNs() + PROMPT_NOTICE_NS;
+        long promptNs = liveness.loop().nowNs() + PROMPT_NOTICE_NS;
         returnRequest = relays.values().stream()
                 .flatMap(claim -> claim.usable().reversed().stream())
                 .filter(relay -> ReturnNotices.areOfferedOn(relay) && advertises(relay.remote()))

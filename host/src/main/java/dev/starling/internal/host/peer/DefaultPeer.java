@@ -282,7 +282,8 @@ final class DefaultPeer implements InternalPeer {
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        DrainableHandler drainable = DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
+        DrainableHandler drainable =
+                DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
         return drainable.subscription(handleWithoutDrain(protocol, drainable)::close);
     }
 

@@ -74,7 +74,8 @@ final class TracedPeer implements InternalPeer {
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        DrainableHandler drainable = DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
+        DrainableHandler drainable =
+                DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
         Subscription plain =
                 peer.handleWithoutDrain(protocol, stream -> serve(named(stream, protocol), null, drainable));
         handlers.put(protocol, drainable);

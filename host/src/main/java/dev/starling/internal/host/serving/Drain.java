@@ -26,9 +26,8 @@ public final class Drain {
      */
     public static DrainReport peers(Collection<? extends DrainablePeer> peers, Duration timeout, Runnable close) {
         Set<PeerId> ids = peers.stream().map(peer -> peer.identity().peerId()).collect(Collectors.toUnmodifiableSet());
-        List<InFlight> all = peers.stream()
-                .flatMap(peer -> peer.inFlight().stream())
-                .toList();
+        List<InFlight> all =
+                peers.stream().flatMap(peer -> peer.inFlight().stream()).toList();
         all.forEach(work -> work.drainWith(ids));
         return run(all, peers, timeout, close);
     }

@@ -1,11 +1,11 @@
 package dev.starling.internal.host.serving;
 
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 
 /** A decorator that counts each stream of a handler as work of both its subscription and its peer. This class is thread-safe. */

@@ -1,8 +1,8 @@
 package dev.starling.internal.host.spi;
 
 import dev.starling.internal.host.flow.DatagramFrames;
-import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
+import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;

@@ -1,6 +1,5 @@
 package dev.starling.internal.host.spi;
 
-import dev.starling.internal.host.problems.Limit;
 import dev.starling.config.YamuxConfig;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -14,6 +13,7 @@ import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.names.RepeatedLookup;
 import dev.starling.internal.host.observe.PeerObservers;
+import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Alarms;

@@ -1,12 +1,12 @@
 package dev.starling.internal.host.spi;
 
-import java.util.Collection;
-import java.util.List;
-import dev.starling.internal.host.serving.DrainablePeer;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
+import dev.starling.internal.host.serving.DrainablePeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import java.util.Collection;
+import java.util.List;
 
 /** The parts of a peer that Starling's own modules use. */
 @SuppressWarnings("exports") // A module sees only those of the named types that it uses.
@@ -36,5 +36,4 @@ public interface InternalPeer extends Peer, DrainablePeer {
     ProblemLog problems();
 
     PeerObservers observers();
-
 }

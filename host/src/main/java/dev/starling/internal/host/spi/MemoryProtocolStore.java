@@ -1,10 +1,10 @@
 package dev.starling.internal.host.spi;
 
-import dev.starling.internal.host.store.MemoryFolder;
-import dev.starling.internal.host.store.LateLoad;
-import dev.starling.internal.host.store.Journal;
-import dev.starling.internal.host.store.FileJournal;
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.store.FileJournal;
+import dev.starling.internal.host.store.Journal;
+import dev.starling.internal.host.store.LateLoad;
+import dev.starling.internal.host.store.MemoryFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;

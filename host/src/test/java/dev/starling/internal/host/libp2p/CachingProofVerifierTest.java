@@ -3,13 +3,13 @@ package dev.starling.internal.host.libp2p;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.crypto.CertificateRefused;
 import dev.starling.internal.core.crypto.HostCertificates;
 import dev.starling.internal.core.crypto.RemoteCertificate;
+import dev.starling.internal.host.CachingProofVerifier;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

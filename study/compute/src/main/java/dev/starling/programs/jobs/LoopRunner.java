@@ -1,19 +1,14 @@
 package dev.starling.programs.jobs;
 
 import dev.starling.core.Machine;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.peer.protocol.LinkLoop;
-import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/** Runs a state machine on a host's event loop. Any thread may submit inputs. */
+/** Lets any thread submit inputs to a state machine on a host's event loop. */
 final class LoopRunner<I, O> {
     private final LinkLoop loop;
-    private final Machine<I, O> machine;
-    private final Consumer<? super O> performed;
-    private final ArrayDeque<O> outputs = new ArrayDeque<>();
-    private final LoopEnv<O> env;
-    private final LinkLoop.Timer timer;
+    private final MachineDriver<I, O> driver;
     private volatile boolean closed;
 
     /**
@@ -23,10 +18,7 @@ final class LoopRunner<I, O> {
      */
     LoopRunner(LinkLoop loop, Machine<I, O> machine, I tick, Consumer<? super O> performed) {
         this.loop = loop;
-        this.machine = machine;
-        this.performed = performed;
-        env = new LoopEnv<>(loop, outputs::add);
-        timer = loop.timer(() -> handle(tick));
+        driver = MachineDriver.of(loop, machine, () -> handle(tick), performed);
     }
 
     void submit(I input) {
@@ -43,13 +35,10 @@ final class LoopRunner<I, O> {
 
     private void handle(I input) {
         if (closed) {
-            return;
+            driver.stop();
+        } else {
+            driver.feed(input);
         }
-        machine.handle(input, env.refreshTime());
-        for (O output = outputs.poll(); output != null; output = outputs.poll()) {
-            performed.accept(output);
-        }
-        timer.at(machine.deadlineNs());
     }
 
     void close() {

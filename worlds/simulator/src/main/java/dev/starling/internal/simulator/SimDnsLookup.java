@@ -2,7 +2,7 @@ package dev.starling.internal.simulator;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.libp2p.discovery.DnsaddrConfig;
@@ -10,7 +10,6 @@ import dev.starling.internal.libp2p.discovery.DnsaddrInput;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.peer.protocol.LinkLoop;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -22,9 +21,7 @@ final class SimDnsLookup implements Resolving {
     private final Consumer<List<Multiaddr>> early;
     private final Consumer<? super DnsaddrOutput.Done> answer;
     private final DnsaddrMachine machine = new DnsaddrMachine(DnsaddrConfig.DEFAULT);
-    private final LinkLoop.Timer deadline;
-    private final List<DnsaddrOutput> outputs = new ArrayList<>();
-    private final LoopEnv<DnsaddrOutput> env;
+    private final MachineDriver<DnsaddrInput, DnsaddrOutput> driver;
     private boolean over;
 
     SimDnsLookup(
@@ -36,10 +33,9 @@ final class SimDnsLookup implements Resolving {
         this.names = names;
         this.host = host;
         this.loop = loop;
-        env = new LoopEnv<>(loop, outputs::add);
         this.early = early;
         this.answer = answer;
-        deadline = loop.timer(() -> feed(new DnsaddrInput.Tick()));
+        driver = MachineDriver.of(loop, machine, () -> feed(new DnsaddrInput.Tick()), this::perform);
     }
 
     SimDnsLookup start(Multiaddr address) {
@@ -50,31 +46,29 @@ final class SimDnsLookup implements Resolving {
     @Override
     public void cancel() {
         over = true;
-        deadline.at(Env.NEVER);
+        driver.stop();
     }
 
     private void feed(DnsaddrInput input) {
         if (over) {
             return;
         }
-        machine.handle(input, env.refreshTime());
-        List<DnsaddrOutput> now = List.copyOf(outputs);
-        outputs.clear();
-        for (DnsaddrOutput output : now) {
-            switch (output) {
-                case DnsaddrOutput.Lookup lookup -> query(names, host, loop, lookup, this::feed);
-                case DnsaddrOutput.Abandon abandoned -> {}
-                case DnsaddrOutput.Done done -> {
-                    cancel();
-                    answer.accept(done);
-                }
-            }
-        }
+        driver.feed(input);
         if (!over) {
-            deadline.at(machine.deadlineNs());
             List<Multiaddr> found = machine.takeNewAddresses();
             if (!found.isEmpty()) {
                 early.accept(found);
+            }
+        }
+    }
+
+    private void perform(DnsaddrOutput output) {
+        switch (output) {
+            case DnsaddrOutput.Lookup lookup -> query(names, host, loop, lookup, this::feed);
+            case DnsaddrOutput.Abandon abandoned -> {}
+            case DnsaddrOutput.Done done -> {
+                cancel();
+                answer.accept(done);
             }
         }
     }

@@ -1,6 +1,5 @@
 package dev.starling.internal.ipfs.exchange;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Nanos;
@@ -8,6 +7,7 @@ import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.ipfs.bitswap.BitswapCodec;
 import dev.starling.internal.ipfs.bitswap.BitswapConfig;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage;
@@ -57,7 +57,7 @@ final class BlockServer {
         backlogLimit = MemoryLimits.of(
                 "bitswap-unsent-memory", "reset the stream of a peer that does not read its blocks", backlogBytes);
         machine = new ServeMachine(BitswapConfig.DEFAULT.backlogBytes(backlogBytes));
-        driver = new MachineDriver<>(host.eventLoop(), machine, new Input.Tick(), this::perform);
+        driver = MachineDriver.immediate(host.eventLoop(), machine, () -> handle(new Input.Tick()), this::perform);
     }
 
     /** Call this on the host's event loop. */

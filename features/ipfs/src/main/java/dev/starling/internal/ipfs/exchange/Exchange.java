@@ -1,15 +1,14 @@
 package dev.starling.internal.ipfs.exchange;
 
-import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.core.Env;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.listen.PathChoice;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.ipfs.bitswap.BitswapCodec;
 import dev.starling.internal.ipfs.bitswap.BitswapConfig;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage;
@@ -24,7 +23,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
@@ -69,9 +67,7 @@ public final class Exchange implements HostProtocol {
     private final KnownProviders known;
     private final BlockServer server;
     private final WantMachine client = new WantMachine(BitswapConfig.DEFAULT);
-    private final List<WantOutput> outputs = new ArrayList<>();
-    private final LoopEnv<WantOutput> env;
-    private final LinkLoop.Timer timer;
+    private final MachineDriver<WantInput, WantOutput> driver;
     private final Map<String, PeerId> peersByName = new HashMap<>();
     /** Base58 is slow, so the names of usable peers are computed once. The connections' event loops read this map. */
     private final Map<PeerId, String> names = new ConcurrentHashMap<>();
@@ -82,7 +78,9 @@ public final class Exchange implements HostProtocol {
     private final Map<Long, OpenSession> sessions = new ConcurrentHashMap<>();
     private final Set<InboundStream> inboundStreams = ConcurrentHashMap.newKeySet();
     private final AtomicLong lastSession = new AtomicLong();
-    private long timerNs = Env.NEVER;
+    /** The blocks of the input that is being handled, to which its outputs refer. */
+    private List<BitswapMessage.Payload> blocks = List.of();
+
     private volatile boolean closed;
 
     /** Creates the protocol, which the caller then adds to the host. */
@@ -95,8 +93,7 @@ public final class Exchange implements HostProtocol {
         known = new KnownProviders(host);
         memory = new InboundMemory(InternalHost.of(host).budgets());
         server = new BlockServer(host, local, peers);
-        env = new LoopEnv<>(host.eventLoop(), outputs::add);
-        timer = host.eventLoop().timer(this::tick);
+        driver = MachineDriver.of(host.eventLoop(), client, () -> feed(new WantInput.Tick(), List.of()), this::perform);
     }
 
     private static List<WebService> services(Routing routing, List<URI> urls) {
@@ -223,7 +220,7 @@ public final class Exchange implements HostProtocol {
 
     @Override
     public void end() {
-        timer.at(Env.NEVER);
+        driver.stop();
         gateways.values().forEach(GatewaySource::stop);
     }
 
@@ -317,38 +314,30 @@ public final class Exchange implements HostProtocol {
 
     // ---- the client
 
-    private void tick() {
-        timerNs = Env.NEVER;
-        feed(new WantInput.Tick(), List.of());
-    }
-
-    private void feed(WantInput input, List<BitswapMessage.Payload> blocks) {
+    private void feed(WantInput input, List<BitswapMessage.Payload> received) {
         if (closed) {
+            driver.stop();
             return;
         }
-        client.handle(input, env.refreshTime());
-        List<WantOutput> results = List.copyOf(outputs);
-        outputs.clear();
-        for (WantOutput output : results) {
-            switch (output) {
-                case WantOutput.Send send -> send(send);
-                case WantOutput.Deliver(long id, Multihash hash, int index, int count) -> {
-                    host.incrementCounter("bitswap-block-received");
-                    withSession(
-                            id,
-                            open -> open.session()
-                                    .deliver(hash, blocks.get(index).data(), count));
-                }
-                case WantOutput.Search search -> withSession(search.session(), open -> search(open, search.missing()));
-                case WantOutput.Stalled stalled ->
-                    withSession(stalled.session(), open -> open.session().fail(explain(stalled, open)));
-                case WantOutput.Noticed noticed ->
-                    host.incrementCounter("bitswap-" + noticed.event().name().toLowerCase(Locale.ROOT));
+        blocks = received;
+        driver.feed(input);
+        blocks = List.of();
+    }
+
+    private void perform(WantOutput output) {
+        switch (output) {
+            case WantOutput.Send send -> send(send);
+            case WantOutput.Deliver(long id, Multihash hash, int index, int count) -> {
+                host.incrementCounter("bitswap-block-received");
+                withSession(
+                        id,
+                        open -> open.session().deliver(hash, blocks.get(index).data(), count));
             }
-        }
-        if (timerNs != client.deadlineNs()) {
-            timerNs = client.deadlineNs();
-            timer.at(timerNs);
+            case WantOutput.Search search -> withSession(search.session(), open -> search(open, search.missing()));
+            case WantOutput.Stalled stalled ->
+                withSession(stalled.session(), open -> open.session().fail(explain(stalled, open)));
+            case WantOutput.Noticed noticed ->
+                host.incrementCounter("bitswap-" + noticed.event().name().toLowerCase(Locale.ROOT));
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.starling.internal.ipfs.exchange;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.ipfs.bitswap.BitswapCodec;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage;
 import dev.starling.internal.ipfs.bitswap.BitswapStream;

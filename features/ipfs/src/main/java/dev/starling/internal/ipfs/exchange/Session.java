@@ -1,10 +1,10 @@
 package dev.starling.internal.ipfs.exchange;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.ipfs.bitswap.WantInput;
 import dev.starling.internal.ipfs.bitswap.WantMachine;
 import dev.starling.internal.ipfs.ipld.Blocks;
@@ -96,7 +96,8 @@ public final class Session implements AutoCloseable {
         this.id = id;
         this.root = root;
         this.client = client;
-        readAhead = InternalHost.of(host).budgets().get(HeapBudgets.Use.READ_AHEAD).lease();
+        readAhead =
+                InternalHost.of(host).budgets().get(HeapBudgets.Use.READ_AHEAD).lease();
     }
 
     Cid root() {

@@ -1,10 +1,10 @@
 package dev.starling.internal.ipfs.gateway;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.ServerLimits;
@@ -126,7 +126,8 @@ public final class IpfsGateway implements AutoCloseable {
 
         @Override
         public void overloaded() {
-            InternalHost.of(host).problems()
+            InternalHost.of(host)
+                    .problems()
                     .limits()
                     .reached(connections, 1, host.eventLoop().nowNs(), problems);
         }

@@ -1,11 +1,11 @@
 package dev.starling.internal.ipfs.gateway;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.encoding.Cid;
 import dev.starling.internal.core.text.VisibleText;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.problems.MemoryLimits;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.http.ByteRange;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.peer.PeerException;
@@ -243,7 +243,8 @@ final class Reply {
     /** Reserves the memory that this response holds while it is built and while its client reads. */
     void reserve(long bytes) {
         if (bytes > SMALL_BYTES && !exchange.isHead() && !memory.resize(bytes)) {
-            InternalHost.of(host).reached(MemoryLimits.of(
+            InternalHost.of(host)
+                    .reached(MemoryLimits.of(
                             "gateway-memory", "responded to a download from the gateway with status 503", BUDGET));
             throw new PeerException(
                     PeerException.Code.BUSY,

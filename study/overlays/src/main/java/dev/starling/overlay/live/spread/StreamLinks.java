@@ -1,9 +1,9 @@
 package dev.starling.overlay.live.spread;
 
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.runner.DropLog;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
