@@ -21,6 +21,7 @@
     <module>protocols/libp2p</module>
     <module>protocols/quic</module>
     <module>host</module>
+    <module>features/groups</module>
     <module>worlds/simulator</module>
     <module>worlds/store</module>
     <module>worlds/http</module>
@@ -157,6 +158,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-groups</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-srp</artifactId>
+      <artifactId>starling-nat</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -29,7 +29,7 @@ def recipe():
 
 def library(tree):
     jars = sorted((tree / 'apps/target/starling/lib').iterdir())
-    return [str(jar) for jar in jars if re.match('starling-(core|nat|srp|libp2p|quic|host|store|http|sockets|services)-|netty-|bcprov', jar.name)]
+    return [str(jar) for jar in jars if re.match('starling-(core|nat|srp|libp2p|quic|host|groups|store|http|sockets|services)-|netty-|bcprov', jar.name)]
 
 
 def grpc():

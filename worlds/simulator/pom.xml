@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-host</artifactId>
+      <artifactId>starling-groups</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -21,6 +21,7 @@ module dev.starling.core {
             dev.starling.torrent;
     exports dev.starling.internal.core.crypto to
             dev.starling.documents,
+            dev.starling.groups,
             dev.starling.host,
             dev.starling.http,
             dev.starling.inspector,
@@ -102,6 +103,7 @@ module dev.starling.core {
             dev.starling.tunnels;
     exports dev.starling.internal.core.util to
             dev.starling.documents,
+            dev.starling.groups,
             dev.starling.host,
             dev.starling.http,
             dev.starling.inspector,

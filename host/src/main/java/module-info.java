@@ -1,11 +1,11 @@
 /**
- * The peer API and its implementation: the libp2p host, groups, NAT traversal, the DHT and topics. It runs unchanged on
+ * The peer API and its implementation: the libp2p host, NAT traversal, the DHT and topics. It runs unchanged on
  * the real network and in the simulator.
  */
 @SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.host {
     requires static transitive org.jspecify;
-    requires transitive dev.starling.srp;
+    requires transitive dev.starling.nat;
     requires transitive dev.starling.quic;
 
     exports dev.starling.datagram;
@@ -16,6 +16,7 @@ module dev.starling.host {
     exports dev.starling.resumable;
     exports dev.starling.topics;
     exports dev.starling.internal.host to
+            dev.starling.groups,
             dev.starling.junit,
             dev.starling.programs,
             dev.starling.seed,
@@ -89,10 +90,12 @@ module dev.starling.host {
             dev.starling.simulator,
             dev.starling.sockets;
     exports dev.starling.internal.host.names to
+            dev.starling.groups,
             dev.starling.webrtc;
     exports dev.starling.internal.host.netcheck to
             dev.starling.seed;
     exports dev.starling.internal.host.observe to
+            dev.starling.groups,
             dev.starling.inspector;
     exports dev.starling.internal.host.peer to
             dev.starling.simulator,
@@ -109,6 +112,7 @@ module dev.starling.host {
             dev.starling.tunnels;
     exports dev.starling.internal.host.problems to
             dev.starling.documents,
+            dev.starling.groups,
             dev.starling.ipfs,
             dev.starling.programs,
             dev.starling.seed,
@@ -119,6 +123,7 @@ module dev.starling.host {
             dev.starling.tunnels,
             dev.starling.webrtc;
     exports dev.starling.internal.host.protocol to
+            dev.starling.groups,
             dev.starling.ipfs,
             dev.starling.seed,
             dev.starling.transfer;
@@ -129,6 +134,7 @@ module dev.starling.host {
             dev.starling.torrent;
     exports dev.starling.internal.host.serving to
             dev.starling.documents,
+            dev.starling.groups,
             dev.starling.ipfs,
             dev.starling.programs,
             dev.starling.seed,
@@ -139,6 +145,7 @@ module dev.starling.host {
             dev.starling.tunnels;
     exports dev.starling.internal.host.spi to
             dev.starling.documents,
+            dev.starling.groups,
             dev.starling.inspector,
             dev.starling.ipfs,
             dev.starling.junit,
@@ -154,6 +161,7 @@ module dev.starling.host {
             dev.starling.webrtc;
     exports dev.starling.internal.host.store to
             dev.starling.documents,
+            dev.starling.groups,
             dev.starling.programs,
             dev.starling.simulator,
             dev.starling.store,

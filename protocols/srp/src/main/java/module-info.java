@@ -6,7 +6,7 @@ module dev.starling.srp {
     requires tools.jackson.core;
 
     exports dev.starling.internal.srp to
-            dev.starling.host,
+            dev.starling.groups,
             dev.starling.inspector,
             dev.starling.simulator,
             dev.starling.store;

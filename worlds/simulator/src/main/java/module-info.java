@@ -2,7 +2,7 @@
 @SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.simulator {
     requires static transitive org.jspecify;
-    requires transitive dev.starling.host;
+    requires transitive dev.starling.groups;
 
     exports dev.starling.sim;
     // ImmutableSettings in core reads the accessors of NatConfig.

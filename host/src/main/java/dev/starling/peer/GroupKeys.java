@@ -1,7 +1,7 @@
 package dev.starling.peer;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.core.crypto.ClusterKeys;
 
 /**
  * The ids and keys of a group (docs/protocol/srp.md §12). Any holder of the shared key can read and write all messages

@@ -3,7 +3,7 @@ package dev.starling.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.net.RealWorld;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
@@ -172,7 +172,7 @@ final class GradualRemovalTest {
     /** Returns a store that runs one action before a caller's request for a commit, and another before it answers that caller. */
     private static PeerStore intercept(PeerStore store, Runnable beforeRequest, Runnable beforeAnswer) {
         return (PeerStore) Proxy.newProxyInstance(
-                PeerStore.class.getClassLoader(), new Class<?>[] {InternalStore.class}, (proxy, method, arguments) -> {
+                PeerStore.class.getClassLoader(), new Class<?>[] {GroupStore.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("whenDurable")) {
                         return method.invoke(store, arguments);
                     }

@@ -2,6 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.Callbacks;
+import dev.starling.internal.groups.Groups;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
@@ -55,7 +56,7 @@ final class OpenPeers {
         if (simulator.hasQuic()) {
             driver.enableQuic(identity, set);
         }
-        PeerHost host = new PeerHost(identity, set, driver);
+        PeerHost host = new PeerHost(identity, set, driver, Groups::eager);
         opened[0] = host.peer();
         driver.attach(host);
         host.open();

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
@@ -316,7 +316,7 @@ class GroupLossTest {
     private PeerGroup publisherAtSeedWithSlowDisk(List<Consumer<Boolean>> commits) {
         MemoryStore memory = new MemoryStore();
         PeerStore slowDisk = (PeerStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {InternalStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {GroupStore.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("whenDurable")) {
                         return method.invoke(memory, arguments);
                     }

@@ -5,6 +5,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ChaCha20Poly1305;
 import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.internal.core.crypto.JdkCrypto;
+import dev.starling.internal.groups.Groups;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.errno.Errno;
 import dev.starling.internal.host.link.LinkDriver;
@@ -208,11 +209,11 @@ public final class RealWorld implements World {
                         cause -> machineFailed(made.get(), cause),
                         () -> ended(made.get())));
         driver.logProblemsTo(problems);
-        PeerHost host = new PeerHost(identity, set, driver);
+        PeerHost host = new PeerHost(identity, set, driver, Groups::lazy);
         made.set(host);
         Peer peer = host.peer();
         peers.add(peer);
-        host.openOnDemand();
+        host.open();
         JdkCrypto.loadPolicy();
         if (closed) {
             peer.close();

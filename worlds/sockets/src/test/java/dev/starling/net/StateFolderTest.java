@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
 import dev.starling.internal.srp.SrpType;
@@ -178,13 +178,12 @@ class StateFolderTest {
                 .build();
         try (StateFolder folder = open()) {
             PeerStore store = folder.store();
-            assertThat(InternalStore.of(store).load()).isEqualTo(SrpState.EMPTY);
-            InternalStore.of(store).put(packet);
-            InternalStore.of(store).peers(List.of(peer), 5);
+            assertThat(GroupStore.of(store).load()).isEqualTo(SrpState.EMPTY);
+            GroupStore.of(store).put(packet);
+            GroupStore.of(store).peers(List.of(peer), 5);
         }
         try (StateFolder folder = open()) {
-            assertThat(InternalStore.of(folder.store()).load())
-                    .isEqualTo(new SrpState(List.of(peer), List.of(packet), 5));
+            assertThat(GroupStore.of(folder.store()).load()).isEqualTo(new SrpState(List.of(peer), List.of(packet), 5));
         }
         assertThat(warnings).isEmpty();
     }
@@ -193,8 +192,8 @@ class StateFolderTest {
     void files_and_folders_of_the_store_belong_to_their_owner_alone() throws IOException {
         try (StateFolder folder = open()) {
             PeerStore store = folder.store();
-            InternalStore.of(store).put(SrpPacket.of(SrpType.PUBLISH).build());
-            InternalStore.of(store).peers(List.of(), 1);
+            GroupStore.of(store).put(SrpPacket.of(SrpType.PUBLISH).build());
+            GroupStore.of(store).peers(List.of(), 1);
         }
         assertThat(mode(path().resolve("peers"))).isEqualTo("rw-------");
         assertThat(mode(path().resolve("packets"))).isEqualTo("rwx------");
@@ -206,8 +205,8 @@ class StateFolderTest {
         Path file = Files.writeString(temp.resolve("file"), "not a folder");
         try (StateFolder folder = StateFolder.open(file.resolve("alice"), warnings::add)) {
             PeerStore store = folder.store();
-            assertThat(InternalStore.of(store).load()).isEqualTo(SrpState.EMPTY);
-            InternalStore.of(store).put(SrpPacket.of(SrpType.PUBLISH).build());
+            assertThat(GroupStore.of(store).load()).isEqualTo(SrpState.EMPTY);
+            GroupStore.of(store).put(SrpPacket.of(SrpType.PUBLISH).build());
             java.util.concurrent.CompletableFuture<Boolean> durable = new java.util.concurrent.CompletableFuture<>();
             store.whenDurable(durable::complete);
             assertThat(durable.get()).isFalse();

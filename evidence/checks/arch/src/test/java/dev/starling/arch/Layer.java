@@ -32,7 +32,7 @@ enum Layer {
     PLATFORM("internal.host.platform"),
     /** The host, and the features' code for both worlds. */
     PEER("""
-            peer datagram dht reach resumable topics internal.host
+            peer datagram dht reach resumable topics internal.host internal.groups
             documents transfer internal.transfer ipfs internal.ipfs net.torrent.TorrentSource internal.torrent.client
             webrtc internal.webrtc
             """),

@@ -15,8 +15,11 @@ import org.junit.jupiter.api.Test;
 
 /** The top-level folders are ordered. A module depends only on its own folder and on earlier ones, except in its tests. */
 final class ModuleTreeTest {
+    /** This feature precedes the worlds, which install it because {@code Peer} has its methods. */
+    private static final String GROUPS = "features/groups";
+
     private static final List<String> FOLDERS =
-            List.of("core", "protocols", "host", "worlds", "features", "testing", "cli", "study", "apps");
+            List.of("core", "protocols", "host", GROUPS, "worlds", "features", "testing", "cli", "study", "apps");
     private static final Pattern ARTIFACT = Pattern.compile("(?s)</parent>.*?<artifactId>starling-?(.*?)</artifactId>");
     private static final Pattern DEPENDENCY = Pattern.compile(
             "(?s)<dependency>(?:(?!</dependency>).)*?<artifactId>starling-?([\\w-]*)</artifactId>(?!\\s*(<type>\\S*\\s*)?(<version>\\S*\\s*)?<scope>test)");
@@ -43,9 +46,14 @@ final class ModuleTreeTest {
     }
 
     @Test
-    void an_application_that_only_opens_streams_gets_no_feature_and_no_simulator() {
+    void an_application_that_only_opens_streams_gets_no_feature_but_groups_and_no_simulator() {
         assertThat(withDependencies("sockets", ARTIFACTS))
-                .containsExactly("core", "host", "http", "libp2p", "nat", "quic", "sockets", "srp", "store");
+                .containsExactly("core", "groups", "host", "http", "libp2p", "nat", "quic", "sockets", "srp", "store");
+    }
+
+    @Test
+    void the_host_does_not_know_the_protocol_of_groups() {
+        assertThat(withDependencies("host", ARTIFACTS)).containsExactly("core", "host", "libp2p", "nat", "quic");
     }
 
     @Test
@@ -104,6 +112,7 @@ final class ModuleTreeTest {
     }
 
     private static String topLevelFolder(Path path) {
-        return Path.of(Sources.name(path)).getName(0).toString();
+        Path name = Path.of(Sources.name(path));
+        return name.startsWith(GROUPS) ? GROUPS : name.getName(0).toString();
     }
 }

@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.fuzz.Script;
 import dev.starling.identity.Identity;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.FragmentReassembler;
 import dev.starling.internal.srp.Fragments;
 import dev.starling.internal.srp.JoinedGroups;

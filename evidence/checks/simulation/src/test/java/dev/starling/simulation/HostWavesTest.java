@@ -451,7 +451,7 @@ class HostWavesTest {
                         assertThat(received).isNotEmpty();
                     }
                 },
-                "internal.host.groups.PendingCommands publications",
+                "internal.groups.PendingCommands publications",
                 "internal.srp.ReplicationTracker publications",
                 "internal.srp.cache.RecentEvictions");
         assertReached(members.getFirst(), "group-cache");

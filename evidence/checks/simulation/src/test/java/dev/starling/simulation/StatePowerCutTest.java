@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.PeerStore;
@@ -99,10 +99,10 @@ class StatePowerCutTest {
                 (world, folder) -> {
                     PeerStore store = open(folder).store();
                     world.sleep(ofMillis(500));
-                    InternalStore.of(store).peers(List.of(), 17);
+                    GroupStore.of(store).peers(List.of(), 17);
                 },
                 (world, folder) -> assertThat(
-                                InternalStore.of(open(folder).store()).load().clock())
+                                GroupStore.of(open(folder).store()).load().clock())
                         .isEqualTo(17));
     }
 

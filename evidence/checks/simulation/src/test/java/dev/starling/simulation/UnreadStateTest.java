@@ -6,7 +6,7 @@ import dev.starling.config.MailboxLimits;
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
-import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStore;
@@ -75,11 +75,11 @@ class UnreadStateTest {
             SimulatedHost host = world.newHost("server");
             Peer other = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
             run(world, host, false, peer -> peer.connect(other.addresses().getFirst(), Duration.ofSeconds(5)));
-            withStore(world, host, store -> InternalStore.of(store).peers(List.of(), 700));
+            withStore(world, host, store -> GroupStore.of(store).peers(List.of(), 700));
             run(world, host, true, peer -> {});
             withStore(world, host, store -> {
-                assertThat(InternalStore.of(store).load().clock()).isGreaterThanOrEqualTo(700);
-                assertThat(InternalStore.of(store).loadPeerBook().hex())
+                assertThat(GroupStore.of(store).load().clock()).isGreaterThanOrEqualTo(700);
+                assertThat(GroupStore.of(store).loadPeerBook().hex())
                         .contains(other.peerId().bytes().hex());
             });
             Baseline.close(world);

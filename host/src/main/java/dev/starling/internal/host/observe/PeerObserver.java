@@ -6,8 +6,6 @@ import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
 import dev.starling.internal.libp2p.swarm.SwarmOutput;
-import dev.starling.internal.srp.SrpCommand;
-import dev.starling.internal.srp.SrpEvent;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 
@@ -52,15 +50,6 @@ public interface PeerObserver {
 
     /** Called before an output of the gossipsub router is performed. */
     void gossipOutput(GossipOutput output);
-
-    /** Called on the application's thread before a command is queued for the Stream Relay Protocol. */
-    void srpCommand(SrpCommand command);
-
-    /** Called before an event of the Stream Relay Protocol is handled. */
-    void srpEvent(SrpEvent event);
-
-    /** Called when a group's packet from the neighbour with the SRP id {@code from} has been stored. */
-    void srpPacketStored(Bytes packetId, Bytes from);
 
     /** Called when the peer reports a problem to its world. */
     void warning(String what, String why);

@@ -6,16 +6,19 @@ import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
 import dev.starling.internal.libp2p.swarm.SwarmOutput;
-import dev.starling.internal.srp.SrpCommand;
-import dev.starling.internal.srp.SrpEvent;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The observers of one peer. Without any, an event costs one read of a field and no allocation. This class is thread-safe. */
 public final class PeerObservers implements PeerObserver {
     private static final PeerObserver[] NONE = {};
 
+    private final Map<Class<?>, List<?>> byFeature = new ConcurrentHashMap<>(1);
     private volatile PeerObserver[] all = NONE;
     private volatile DhtObserver dht = DhtObserver.NONE;
     private volatile boolean closed;
@@ -29,13 +32,21 @@ public final class PeerObservers implements PeerObserver {
         return dht;
     }
 
+    /** Returns the thread-safe, modifiable list of the observers of a feature that has its own interface for them. */
+    @SuppressWarnings("unchecked") // Only this method creates a list, with the element type of its key.
+    public <T> List<T> ofFeature(Class<T> type) {
+        return (List<T>) byFeature.computeIfAbsent(type, key -> new CopyOnWriteArrayList<T>());
+    }
+
     public synchronized void add(PeerObserver observer) {
         PeerObserver[] more = Arrays.copyOf(all, all.length + 1);
         more[more.length - 1] = observer;
         all = more;
     }
 
+    /** Removes an observer, also from the lists of the features. */
     public synchronized void remove(PeerObserver observer) {
+        byFeature.values().forEach(list -> list.remove(observer));
         PeerObserver[] before = all;
         all = Arrays.stream(before).filter(each -> !each.equals(observer)).toArray(PeerObserver[]::new);
     }
@@ -43,10 +54,6 @@ public final class PeerObservers implements PeerObserver {
     /** Returns whether the peer has closed or crashed. */
     public boolean isClosed() {
         return closed;
-    }
-
-    public boolean isEmpty() {
-        return all.length == 0;
     }
 
     @Override
@@ -130,27 +137,6 @@ public final class PeerObservers implements PeerObserver {
     public void gossipOutput(GossipOutput output) {
         for (PeerObserver observer : all) {
             observer.gossipOutput(output);
-        }
-    }
-
-    @Override
-    public void srpCommand(SrpCommand command) {
-        for (PeerObserver observer : all) {
-            observer.srpCommand(command);
-        }
-    }
-
-    @Override
-    public void srpEvent(SrpEvent event) {
-        for (PeerObserver observer : all) {
-            observer.srpEvent(event);
-        }
-    }
-
-    @Override
-    public void srpPacketStored(Bytes packetId, Bytes from) {
-        for (PeerObserver observer : all) {
-            observer.srpPacketStored(packetId, from);
         }
     }
 

@@ -6,20 +6,18 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.Addresses;
-import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.ObservedDriver;
 import dev.starling.internal.host.WorldDriver;
-import dev.starling.internal.host.groups.SrpHost;
 import dev.starling.internal.host.libp2p.HostOptions;
 import dev.starling.internal.host.libp2p.Libp2pHost;
 import dev.starling.internal.host.listen.StartupHook;
-import dev.starling.internal.host.names.RepeatedLookup;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.serving.Drain;
 import dev.starling.internal.host.serving.DrainableHandler;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.GroupService;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.PeerSettings;
@@ -41,8 +39,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -51,7 +47,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
+ * The implementation of {@link Peer}. It combines an identity with groups and the libp2p host, and reaches its world
  * only through a {@link WorldDriver}.
  */
 final class DefaultPeer implements InternalPeer {
@@ -64,8 +60,7 @@ final class DefaultPeer implements InternalPeer {
     private final Bytes id;
     private final ProblemLog problems;
     private final Linger linger;
-    /** Null if the Stream Relay Protocol is disabled. */
-    private final @Nullable SrpHost srp;
+    private final GroupService groups;
     /**
      * Guards the lazy creation of the libp2p host. It is not a monitor, because a new host waits for the peer store,
      * which would pin a virtual thread on JDK 21.
@@ -79,7 +74,7 @@ final class DefaultPeer implements InternalPeer {
     private volatile @Nullable Libp2pHost streamHost;
     private volatile @Nullable String closedBecause;
 
-    DefaultPeer(Identity identity, PeerSettings options, WorldDriver driver) {
+    DefaultPeer(Identity identity, PeerSettings options, WorldDriver driver, GroupService.Factory groups) {
         this.identity = identity;
         this.options = options;
         this.driver = ObservedDriver.of(driver);
@@ -91,9 +86,7 @@ final class DefaultPeer implements InternalPeer {
                 time -> driver.waitPoint().await(() -> false, time),
                 problems,
                 () -> isIsolated() || isDrainOverdue());
-        srp = options.isSrpEnabled()
-                ? new SrpHost(identity, label(), options, this.driver, problems, linger, () -> streamHost != null)
-                : null;
+        this.groups = groups.create(this, options, this.driver);
     }
 
     @Override
@@ -106,7 +99,7 @@ final class DefaultPeer implements InternalPeer {
                 && options.bootstrapNames().isEmpty()
                 && !options.mdns()
                 && connections().isEmpty()
-                && withSrp().map(SrpHost::isIsolated).orElse(true);
+                && groups.isIsolated();
     }
 
     private boolean isDrainOverdue() {
@@ -121,23 +114,8 @@ final class DefaultPeer implements InternalPeer {
         return linger;
     }
 
-    /** Returns the SRP host, if that protocol is enabled. */
-    Optional<SrpHost> withSrp() {
-        return Optional.ofNullable(srp);
-    }
-
-    private SrpHost srp() {
-        SrpHost present = srp;
-        if (present == null) {
-            throw withoutSrp();
-        }
-        return present;
-    }
-
-    private PeerException withoutSrp() {
-        return new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "peer " + label() + " was opened without the Stream Relay Protocol; leave out the option srp(false)");
+    GroupService groups() {
+        return groups;
     }
 
     @Override
@@ -162,38 +140,32 @@ final class DefaultPeer implements InternalPeer {
 
     @Override
     public Endpoint srpEndpoint() {
-        return srp().localEndpoint();
+        return groups.endpoint();
     }
 
     @Override
     public Pending<Reachability> natDetection() {
-        SrpHost present = srp;
-        if (present != null) {
-            return present.ready();
-        }
-        Pending<Reachability> never = new DefaultPending<>(driver.waitPoint());
-        never.fail(withoutSrp());
-        return never;
+        return groups.natDetection();
     }
 
     @Override
     public void addSrpBootstrap(Endpoint endpoint) {
-        srp().introduce(endpoint);
+        groups.addBootstrap(endpoint);
     }
 
     @Override
     public PeerGroup joinGroup(GroupKeys keys) {
-        return srp().cluster(keys);
+        return groups.join(keys);
     }
 
     @Override
     public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
-        return srp().onPacket(handler);
+        return groups.onMessage(handler);
     }
 
     /**
-     * Returns the libp2p host, which is created and started on first use so that an SRP-only peer does not pay for it.
+     * Returns the libp2p host, which is created and started on first use so that a peer with only groups does not pay for it.
      */
     private Libp2pHost startedHost() {
         Libp2pHost host = host();
@@ -218,12 +190,7 @@ final class DefaultPeer implements InternalPeer {
                 }
                 again = new Libp2pHost(
                         new HostOptions(
-                                identity,
-                                options,
-                                driver.agentVersion(),
-                                withSrp().map(SrpHost::mappableSocket).stream().toList(),
-                                problems,
-                                linger),
+                                identity, options, driver.agentVersion(), groups.mappableSockets(), problems, linger),
                         driver);
                 streamHost = again;
             }
@@ -245,7 +212,7 @@ final class DefaultPeer implements InternalPeer {
         } else if (!options.portLease().isZero()) {
             host().startWithoutListening();
         }
-        withSrp().ifPresent(present -> options.bootstrapNames().forEach(name -> introduce(present, name)));
+        groups.resolveBootstrapNames();
     }
 
     List<StartupHook> startupHooks() {
@@ -253,19 +220,6 @@ final class DefaultPeer implements InternalPeer {
                 .filter(StartupHook.class::isInstance)
                 .map(StartupHook.class::cast)
                 .toList();
-    }
-
-    /** Resolves a bootstrap host name for the Stream Relay Protocol, which accepts only IP addresses. */
-    private void introduce(SrpHost present, Multiaddr name) {
-        RepeatedLookup.start(
-                driver.links(),
-                name,
-                found -> {
-                    if (closedBecause == null) {
-                        found.forEach(present::introduce);
-                    }
-                },
-                cause -> driver.warn("cannot resolve the bootstrap peer " + name, cause));
     }
 
     @Override
@@ -352,8 +306,7 @@ final class DefaultPeer implements InternalPeer {
 
     @Override
     public PeerStatus status() {
-        SrpHost present = srp;
-        PeerStatus status = present == null ? statusWithoutSrp() : present.status();
+        PeerStatus status = groups.status();
         Libp2pHost made = streamHost;
         if (made != null) {
             status.counters().putAll(made.counters());
@@ -362,20 +315,14 @@ final class DefaultPeer implements InternalPeer {
         return status;
     }
 
-    private PeerStatus statusWithoutSrp() {
-        SortedMap<String, Long> counters = new TreeMap<>();
-        driver.counters().forEach((name, value) -> counters.put("net." + name, value));
-        return new PeerStatus("unknown", List.of(), counters, 0, 0);
-    }
-
     @Override
     public Optional<PeerStatus.Link> srpLink(Bytes peerId) {
-        return withSrp().flatMap(present -> present.link(peerId));
+        return groups.link(peerId);
     }
 
     @Override
     public boolean awaitSrpLinks(int count, Duration timeout) {
-        return srp().awaitLinks(count, timeout);
+        return groups.awaitLinks(count, timeout);
     }
 
     /** Called when the world has shut the peer down. */
@@ -387,7 +334,7 @@ final class DefaultPeer implements InternalPeer {
             observers().closed(reason);
             operations.closed(reason);
             inFlight().ifPresent(InFlight::closed);
-            withSrp().ifPresent(present -> present.closed(reason));
+            groups.closed(reason);
         }
     }
 
@@ -408,7 +355,7 @@ final class DefaultPeer implements InternalPeer {
 
     private void closeNow() {
         problems.close();
-        withSrp().ifPresent(SrpHost::stop);
+        groups.stop();
         Libp2pHost made = streamHost;
         if (made != null) {
             made.close();
@@ -424,9 +371,6 @@ final class DefaultPeer implements InternalPeer {
     @Override
     public String toString() {
         return "Peer[" + label()
-                + withSrp()
-                        .flatMap(SrpHost::boundEndpoint)
-                        .map(endpoint -> " at " + endpoint)
-                        .orElse("") + "]";
+                + groups.boundEndpoint().map(endpoint -> " at " + endpoint).orElse("") + "]";
     }
 }

@@ -2,11 +2,10 @@ package dev.starling.internal.host.peer;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.WorldDriver;
-import dev.starling.internal.host.groups.SrpHost;
+import dev.starling.internal.host.spi.GroupService;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import java.util.function.Consumer;
 
 /**
  * The world's handle for the lifecycle of one peer. The world creates a driver, creates this host and calls
@@ -22,27 +21,12 @@ public final class PeerHost {
     /**
      * Creates a host without starting anything.
      *
-     * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP, or
-     *     if BouncyCastle is too old
+     * @throws PeerException with {@code UNSUPPORTED} if the groups reject the options, or if BouncyCastle is too old
      */
-    public PeerHost(Identity identity, PeerSettings options, WorldDriver driver) {
+    public PeerHost(Identity identity, PeerSettings options, WorldDriver driver, GroupService.Factory groups) {
         BouncyCastleCheck.run();
-        if (!options.isSrpEnabled() && !options.bootstrapEndpoints().isEmpty()) {
-            throw new PeerException(
-                    PeerException.Code.UNSUPPORTED,
-                    options.bootstrapEndpoints().getFirst()
-                            + " is a bootstrap address for the Stream Relay Protocol, which is disabled; remove that"
-                            + " address or the option srp(false)");
-        }
         this.driver = driver;
-        options.ignoredSrpAddress()
-                .ifPresent(address -> driver.warn(
-                        "this peer is not listening at " + address,
-                        new PeerException(
-                                PeerException.Code.UNSUPPORTED,
-                                "it is an address of the Stream Relay Protocol, which is disabled; use a libp2p address"
-                                        + " such as /ip4/0.0.0.0/tcp/4001")));
-        peer = new DefaultPeer(identity, options, driver);
+        peer = new DefaultPeer(identity, options, driver, groups);
         outer = options.tracing().on() ? TracedPeer.of(peer, options.tracing()) : peer;
     }
 
@@ -53,20 +37,8 @@ public final class PeerHost {
      * @throws PeerException if an address cannot be bound
      */
     public void open() {
-        open(SrpHost::open);
-    }
-
-    /**
-     * Like {@link #open()}, but the sockets of the Stream Relay Protocol are opened on first use, unless the options or the stored state
-     * need them at once. The world's datagram driver must then be usable from any thread.
-     */
-    public void openOnDemand() {
-        open(SrpHost::openOnDemand);
-    }
-
-    private void open(Consumer<SrpHost> openSrp) {
         try {
-            peer.withSrp().ifPresent(openSrp);
+            peer.groups().open();
         } catch (RuntimeException | Error e) {
             driver.close();
             throw e;

@@ -1,6 +1,7 @@
 package dev.starling.internal.srp;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.group.GroupBloomFilter;
 import dev.starling.internal.srp.group.GroupCipher;
 import dev.starling.internal.srp.group.GroupId;

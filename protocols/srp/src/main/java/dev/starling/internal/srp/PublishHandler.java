@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.cache.PacketCache;
 import dev.starling.internal.srp.cache.PacketLifetime;
 import dev.starling.internal.srp.cache.PacketOrigin;

@@ -3,6 +3,7 @@ package dev.starling.internal.srp;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.cache.PacketLifetime;
 import dev.starling.internal.srp.group.EventSignature;
 import dev.starling.internal.srp.group.GroupCipher;

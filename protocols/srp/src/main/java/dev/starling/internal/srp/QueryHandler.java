@@ -3,6 +3,7 @@ package dev.starling.internal.srp;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.collections.ExpiringMap;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.body.BodyType;
 import dev.starling.internal.srp.body.DecimalField;
 import dev.starling.internal.srp.body.SrpBodies;

@@ -2,6 +2,7 @@ package dev.starling.internal.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,6 +8,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.nat.behavior.Lull;
 import dev.starling.internal.srp.body.SrpBodies;

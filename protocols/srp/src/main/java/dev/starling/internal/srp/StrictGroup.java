@@ -3,6 +3,7 @@ package dev.starling.internal.srp;
 import static dev.starling.internal.core.util.Nanos.MS;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.cache.PacketCache;
 import dev.starling.internal.srp.cache.PacketLifetime;
 import dev.starling.internal.srp.group.ReplayWindow;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.body.SrpBody;
 import dev.starling.internal.srp.summary.CacheSummary;
 import java.util.ArrayList;

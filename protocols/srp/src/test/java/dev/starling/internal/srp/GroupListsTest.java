@@ -6,6 +6,7 @@ import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.group.GroupId;
 import dev.starling.internal.srp.group.GroupList;
 import dev.starling.internal.srp.peers.KnownPeer;

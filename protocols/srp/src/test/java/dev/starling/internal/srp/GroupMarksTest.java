@@ -3,6 +3,7 @@ package dev.starling.internal.srp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.group.GroupBloomFilter;
 import dev.starling.internal.srp.group.GroupId;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.body.JoinBuilder;
 import dev.starling.internal.srp.body.SrpBodies;
 import dev.starling.internal.srp.body.SrpBody;

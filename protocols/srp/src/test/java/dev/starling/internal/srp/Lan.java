@@ -9,6 +9,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Span;
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

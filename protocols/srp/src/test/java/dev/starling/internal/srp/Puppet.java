@@ -5,6 +5,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.srp.body.BodyType;
 import dev.starling.internal.srp.body.JoinBuilder;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.body.JoinBodyRewriter;
 import dev.starling.internal.srp.body.JoinBuilder;
 import dev.starling.internal.srp.body.SrpBody;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.core.crypto.Ed25519;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.crypto.SealedBox;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.body.SrpBody;
 import dev.starling.internal.srp.group.EventSignature;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.starling.internal.srp;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

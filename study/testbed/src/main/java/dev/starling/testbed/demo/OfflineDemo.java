@@ -1,8 +1,8 @@
 package dev.starling.testbed.demo;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.core.text.Times;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.testbed.demo.DemoKind.Command;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.simulator.Simulator;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpMachine;
 import dev.starling.internal.srp.SrpPacket;

@@ -8,7 +8,7 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpEvent;

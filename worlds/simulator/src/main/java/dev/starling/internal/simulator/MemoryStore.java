@@ -1,8 +1,8 @@
 package dev.starling.internal.simulator;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.internal.host.spi.InternalProtocolStore;
-import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.internal.host.spi.MemoryProtocolStore;
 import dev.starling.internal.host.store.LateLoad;
 import dev.starling.internal.srp.SrpPacket;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * peer's own limits bound its size. This class is not thread-safe; use it only on the threads of its simulation.
  */
 @SuppressWarnings("exports") // Only the peer calls the methods that name internal types.
-public final class MemoryStore implements InternalStore {
+public final class MemoryStore implements GroupStore {
     private final Map<Bytes, SrpPacket> packets = new LinkedHashMap<>();
     private List<SrpState.KnownPeer> peers = List.of();
     private long clock;

@@ -63,14 +63,6 @@ public final class StrictGroupCipher {
         box = new SecretBox(Hashes.hkdfSha256(sharedKey.backingArray(), purpose.backingArray(), SecretBox.KEY_BYTES));
     }
 
-    /** Derives the id of the strict group for a secret. It cannot be linked to the id in the reference's format. */
-    public static Bytes subclusterId(Bytes sharedKey) {
-        return Bytes.wrap(Hashes.hkdfSha256(
-                sharedKey.backingArray(),
-                Bytes.utf8("starling srp strict group").backingArray(),
-                KEY_BYTES));
-    }
-
     public Bytes seal(Identity author, Content content, RandomGenerator random) {
         byte[] nonce = new byte[SecretBox.NONCE_BYTES];
         random.nextBytes(nonce);

@@ -3,6 +3,7 @@ package dev.starling.internal.inspector.recording;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.BoundedMap;
+import dev.starling.internal.groups.SrpObserver;
 import dev.starling.internal.host.observe.PeerObserver;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.inspector.recording.Entry.Link;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Records the events of one peer from its registration until it closes. */
-final class PeerRecorder implements PeerObserver {
+final class PeerRecorder implements PeerObserver, SrpObserver {
     /** The limit for each sort of request that awaits its result. */
     private static final int PENDING_MAX = 4096;
 

@@ -1,5 +1,6 @@
 package dev.starling.internal.inspector.recording;
 
+import dev.starling.internal.groups.SrpObserver;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.inspector.recording.Entry.Note;
@@ -51,6 +52,7 @@ public final class Recorder {
         PeerRecorder recorder = new PeerRecorder(this, observers, lane);
         peers.put(observers, recorder);
         observers.add(recorder);
+        observers.ofFeature(SrpObserver.class).add(recorder);
         recording.lifecycle.add(recording.note(lane, "up", "started", null));
         for (Connection connection : peer.connections()) {
             if (connection.isOpen()) {

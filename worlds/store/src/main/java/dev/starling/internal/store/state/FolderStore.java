@@ -2,8 +2,8 @@ package dev.starling.internal.store.state;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.internal.groups.GroupStore;
 import dev.starling.internal.host.spi.InternalProtocolStore;
-import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.internal.host.store.LateLoad;
 import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.srp.SrpPacket;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a peer's state in a folder without blocking the peer's event loop. Changes enter a bounded queue, and the
  * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
  */
-public final class FolderStore implements InternalStore {
+public final class FolderStore implements GroupStore {
     private static final Pattern STORE_NAME = Pattern.compile("[a-z0-9-]{1,32}");
 
     private final StateWriter writer;
