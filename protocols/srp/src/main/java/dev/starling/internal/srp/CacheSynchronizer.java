@@ -1,6 +1,7 @@
 package dev.starling.internal.srp;
 
 import static dev.starling.internal.core.util.Nanos.MS;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
@@ -13,6 +14,7 @@ import dev.starling.internal.srp.sketch.CatchUpScheduler;
 import dev.starling.internal.srp.sketch.SyncNote;
 import dev.starling.internal.srp.summary.CacheSummary;
 import dev.starling.internal.srp.summary.ComparisonState;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -45,11 +47,8 @@ final class CacheSynchronizer {
      */
     private static final int PUBLISHING_MANY = 32;
 
-    private static final long PUBLISHING_NS = 100 * MS;
-    /** The time after a pushed packet in which further ones are expected from the same peer. */
-    private static final long RECEIVING_NS = 300 * MS;
-    /** The time after sending a summary in which packets from that peer count as a possible response. */
-    private static final long ANSWER_NS = 600 * MS;
+    /** The time after which a postponed comparison is attempted again. */
+    private static final long POSTPONEMENT_NS = 100 * MS;
 
     private static final int HASH_BYTES = 20;
 
@@ -58,7 +57,9 @@ final class CacheSynchronizer {
      */
     private static final int PERSISTENT_DIFFERENCE_MIN = 32;
 
-    private static final long UNSETTLED_NS = 600_000 * MS;
+    /** The time for which a request is remembered, to recognize a difference that it did not resolve. */
+    private static final long REQUEST_MEMORY_NS = 600 * SECOND;
+
     private static final int ASKED_MAX = 8192;
     private static final int BACKOFF_MAX = 32;
     private static final int ROUNDS_FOR_A_MISS = 3;
@@ -350,12 +351,12 @@ final class CacheSynchronizer {
         return peer.comparison.isInProgress()
                 || sketches.isInProgress(peer)
                 || pushQueue.hasBacklog(peer)
-                || peer.comparison.receivedSince(context.now() - RECEIVING_NS);
+                || peer.comparison.receivedSince(context.now() - SrpTiming.PUSH_GAP_NS);
     }
 
     private void postpone(KnownPeer peer) {
         peer.comparison.postpone();
-        nextWantedNs = Math.min(nextWantedNs, context.now() + PUBLISHING_NS);
+        nextWantedNs = Math.min(nextWantedNs, context.now() + POSTPONEMENT_NS);
     }
 
     /**
@@ -384,7 +385,7 @@ final class CacheSynchronizer {
     }
 
     private void sendSummary(KnownPeer peer, CacheSummary summary, SendClass priority, Bytes mark) {
-        peer.syncAnswersUntilNs = context.now() + ANSWER_NS;
+        peer.syncAnswersUntilNs = context.now() + SrpTiming.RESPONSE_NS;
         Bytes message = summary.encode();
         Bytes salt = context.salt();
         context.send(
@@ -496,7 +497,7 @@ final class CacheSynchronizer {
             queueDifference(peer, ALL_OF + prefix);
             // If that request did not help before, the peer holds a packet that is no longer accepted here, and it may
             // lack any of the local ones.
-            boolean again = !isFirstTime(peer, "?" + theirHash.hex(), UNSETTLED_NS);
+            boolean again = !isFirstTime(peer, "?" + theirHash.hex(), REQUEST_MEMORY_NS);
             lacking = again ? ours : List.of();
         }
         if (pushQueue.enqueue(peer, lacking)) {

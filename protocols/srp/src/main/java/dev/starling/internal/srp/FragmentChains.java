@@ -1,5 +1,7 @@
 package dev.starling.internal.srp;
 
+import static dev.starling.internal.core.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.collections.ExpiringMap;
 import dev.starling.internal.srp.cache.PacketCache;
@@ -19,8 +21,12 @@ final class FragmentChains {
     private static final int CHAINS_MAX = 1024;
     static final int PENDING_HEADS_MAX = 64;
     private static final long PENDING_BYTES_MAX = 4_000_000;
-    private static final long CHAIN_NS = 600_000_000_000L;
-    private static final long PENDING_NS = 20_000_000_000L;
+
+    /** The time for which the verification state of a message is remembered. */
+    private static final long CHAIN_EXPIRY_NS = 600 * SECOND;
+
+    /** The time without progress after which the fragments that cannot be verified yet are dropped. */
+    private static final long UNVERIFIED_EXPIRY_NS = 20 * SECOND;
 
     /** The ids of the verified fragments of one head, by index starting at 1. */
     private static final class Chain {
@@ -83,7 +89,7 @@ final class FragmentChains {
                 }
             }
         }
-        chains.put(head, chain, nowNs + CHAIN_NS);
+        chains.put(head, chain, nowNs + CHAIN_EXPIRY_NS);
         return chain;
     }
 
@@ -104,7 +110,7 @@ final class FragmentChains {
                 return false;
             }
             waiting = new TreeMap<>();
-            freed(pending.put(fragment.previousId(), waiting, nowNs + PENDING_NS));
+            freed(pending.put(fragment.previousId(), waiting, nowNs + UNVERIFIED_EXPIRY_NS));
         }
         if (waiting.putIfAbsent(fragment.index(), new PendingFragment<>(fragment, origin, nowNs)) == null) {
             pendingBytes += fragment.message().length();
@@ -140,7 +146,7 @@ final class FragmentChains {
             return null;
         }
         // The remaining fragments stay buffered as long as the message makes any progress.
-        pending.extend(head, nowNs + PENDING_NS, nowNs);
+        pending.extend(head, nowNs + UNVERIFIED_EXPIRY_NS, nowNs);
         PendingFragment<PacketOrigin> found = waiting.remove(index);
         if (found != null) {
             pendingBytes -= found.packet().message().length();

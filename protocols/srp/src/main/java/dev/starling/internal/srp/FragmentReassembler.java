@@ -2,6 +2,7 @@ package dev.starling.internal.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.collections.ExpiringMap;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FragmentReassembler {
     private static final int PER_SENDER_MAX = 8;
-    /** The idle timeout of a message, measured from its last new fragment. The next constant limits the total time. */
-    private static final long OPEN_NS = 10_000_000_000L;
 
-    private static final long OPEN_MAX_NS = 12 * OPEN_NS;
+    /** The longest time for all fragments of one message. */
+    private static final long REASSEMBLY_MAX_NS = 12 * SrpTiming.FRAGMENT_GAP_NS;
 
     private static final class PartialMessage {
         final Bytes sender;
@@ -74,11 +74,11 @@ public final class FragmentReassembler {
                 onFull.accept(open.size() < openMax ? PER_SENDER_MAX : openMax);
                 throw new ReassemblyException("too many incomplete messages");
             }
-            composition = new PartialMessage(sender, nowNs + OPEN_MAX_NS);
-            open.put(headId, composition, nowNs + OPEN_NS);
+            composition = new PartialMessage(sender, nowNs + REASSEMBLY_MAX_NS);
+            open.put(headId, composition, nowNs + SrpTiming.FRAGMENT_GAP_NS);
         }
         if (composition.parts.putIfAbsent(packet.index(), packet) == null) {
-            open.extend(headId, Math.min(composition.endNs, nowNs + OPEN_NS), nowNs);
+            open.extend(headId, Math.min(composition.endNs, nowNs + SrpTiming.FRAGMENT_GAP_NS), nowNs);
         }
         SrpPacket head = composition.parts.get(0);
         if (head == null) {

@@ -7,6 +7,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.internal.srp.cache.PacketOrigin;
 import dev.starling.internal.srp.peers.KnownPeer;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,11 @@ final class GapRepair {
     private static final int ID_LENGTH = 32;
     private static final int GAPS_MAX = 4096;
     private static final int REQUESTS_PER_TICK_MAX = 128;
-    /** The delays before the successive requests. The first one allows for reordering of packets in flight. */
-    private static final long[] DELAYS_NS = {400 * MS, 700 * MS, 1500 * MS, 4000 * MS};
+    /** The delays before the successive requests. The first one allows for a packet that is still spreading. */
+    private static final long[] DELAYS_NS = {SrpTiming.SPREAD_NS, 700 * MS, 1500 * MS, 4000 * MS};
 
-    private static final long ANSWERED_NS = 100 * MS;
+    /** The delay before the first request for a gap that a requested packet has revealed. */
+    private static final long NEXT_GAP_DELAY_NS = 100 * MS;
 
     private static final class Gap {
         final @Nullable Endpoint source;
@@ -74,7 +76,7 @@ final class GapRepair {
         }
         boolean read = context.groups.joined(packet);
         // After a requested packet no others are in flight, so there is no reordering to wait for.
-        long delayNs = origin.live() ? DELAYS_NS[0] : ANSWERED_NS;
+        long delayNs = origin.live() ? DELAYS_NS[0] : NEXT_GAP_DELAY_NS;
         if (read || packet.index() > 0) {
             addGap(context.followedBy(packet), origin.from(), delayNs);
         }

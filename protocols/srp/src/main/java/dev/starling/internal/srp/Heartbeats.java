@@ -1,6 +1,6 @@
 package dev.starling.internal.srp;
 
-import static dev.starling.internal.core.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.MS;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -12,6 +12,7 @@ import dev.starling.internal.srp.peers.AddressMigrations;
 import dev.starling.internal.srp.peers.KnownPeer;
 import dev.starling.internal.srp.sending.CongestionControllers;
 import dev.starling.internal.srp.sending.SendClass;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.List;
 
 /** Sends keep-alives to connected peers, detects their failure, and announces this peer's shutdown (§4, §6). */
@@ -23,16 +24,11 @@ final class Heartbeats {
     /** The number of unanswered heartbeats after which a peer is dropped. */
     private static final int UNANSWERED_MAX = 5;
 
-    private static final long RETRY_NS = 1_500_000_000L;
-
-    /**
-     * The number of packets sent to a silent peer before it is pinged. The next constant is how long sending continues
-     * without a response.
-     */
+    /** The number of packets sent to a silent peer before it is pinged. Sending pauses when that pong is overdue. */
     private static final int PING_AFTER_PACKETS = 128;
 
-    private static final long RESPONSE_TIMEOUT_NS = 2 * SECOND;
-    private static final long PING_INTERVAL_NS = 40_000_000L;
+    /** The shortest interval between two such pings. */
+    private static final long PING_INTERVAL_NS = 40 * MS;
 
     private final SrpContext context;
     private final PingHandler pingHandler;
@@ -47,7 +43,7 @@ final class Heartbeats {
     }
 
     void start() {
-        nextNs = context.now() + SECOND;
+        nextNs = context.now() + SrpTiming.PEER_CHECK_NS;
     }
 
     long deadlineNs() {
@@ -88,7 +84,7 @@ final class Heartbeats {
         if (now < nextNs) {
             return false;
         }
-        nextNs = now + Math.max(SECOND, context.config.timers().keepalive() / CHECKS_PER_TICK);
+        nextNs = now + Math.max(SrpTiming.PEER_CHECK_NS, context.config.timers().keepalive() / CHECKS_PER_TICK);
         context.expire();
         pingHandler.expire();
         pingHandler.memberships.lists.tick();
@@ -132,7 +128,7 @@ final class Heartbeats {
         boolean silent = now - peer.lastReceivedNs >= period || now - peer.sentNs >= period;
         // Datagrams can be spoofed, so even a busy peer must revalidate its address periodically.
         boolean unproven = now - peer.validatedNs >= expiry / (idle ? 2 : 4);
-        if (missed > 0 ? now - peer.lastHeartbeatNs >= RETRY_NS : silent || unproven) {
+        if (missed > 0 ? now - peer.lastHeartbeatNs >= SrpTiming.HEARTBEAT_RETRY_NS : silent || unproven) {
             sendHeartbeat(peer);
         }
     }
@@ -255,7 +251,7 @@ final class Heartbeats {
         boolean overdue = peer.newEndpoint == null
                 && peer.sentSinceHeard >= PING_AFTER_PACKETS
                 && peer.lastReceivedNs <= peer.unheardFromNs
-                && context.now() - peer.responseRequestedNs >= RESPONSE_TIMEOUT_NS;
+                && context.now() - peer.responseRequestedNs >= SrpTiming.PONG_OVERDUE_NS;
         return !overdue && pingHandler.alive(peer);
     }
 }

@@ -1,7 +1,5 @@
 package dev.starling.internal.srp;
 
-import static dev.starling.internal.core.util.Nanos.MS;
-
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -12,6 +10,7 @@ import dev.starling.internal.srp.body.SrpBody;
 import dev.starling.internal.srp.group.GroupId;
 import dev.starling.internal.srp.peers.KnownPeer;
 import dev.starling.internal.srp.sending.SendClass;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -53,10 +52,8 @@ final class Introducer {
     /** In usr3 of an INTRO, states that one of the two peers has a list of groups, so the introducer serves those of both (§22). */
     static final Bytes LISTS = Bytes.utf8("lists");
 
-    /** The number of members that a search is introduced to. The next constant is the time before a search may repeat a pair. */
+    /** The number of members that a search is introduced to. */
     private static final int MEMBERS_PER_SEARCH = 2;
-
-    private static final long SEARCH_PAIR_NS = 900 * MS;
 
     /** One in this many JOINs of a peer with few connections is answered regardless of NAT types. */
     private static final int ANY_NAT_EVERY = 4;
@@ -248,7 +245,7 @@ final class Introducer {
                 Boolean.TRUE,
                 context.now()
                         + (joiner.search()
-                                ? SEARCH_PAIR_NS
+                                ? SrpTiming.REINTRODUCTION_NS
                                 : 2 * context.config.timers().keepalive()));
         context.send(
                 peer, intro(joiner, peer, joined.id, joiner.natBits(), joiner.at(), joiner.need()), SendClass.CONTROL);

@@ -14,6 +14,7 @@ import dev.starling.internal.srp.body.JoinBuilder;
 import dev.starling.internal.srp.body.SrpBody;
 import dev.starling.internal.srp.group.GroupId;
 import dev.starling.internal.srp.peers.KnownPeer;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.List;
 
 /**
@@ -32,7 +33,6 @@ final class JoinHandler {
     /** The minimum capacity for JOINs that await the validation of their sender's address. */
     private static final int WAITING = 256;
 
-    private static final long WAITING_NS = 2000 * MS;
     /**
      * The number of JOINs per second that one peer may originate or relay. This is several times what a thousand peers
      * need when they start at once.
@@ -124,7 +124,7 @@ final class JoinHandler {
             context.reject(SrpRejection.UNSOLICITED, "join relayed by an unconnected peer");
             return;
         }
-        waiting.put(from, new DeferredJoin(socket, packet, join), context.now() + WAITING_NS);
+        waiting.put(from, new DeferredJoin(socket, packet, join), context.now() + SrpTiming.PONG_OVERDUE_NS);
         pingHandler.challenge(from, socket);
     }
 

@@ -42,7 +42,7 @@ final class NatTypeDetector {
     private static final int REFLECTORS = 3;
 
     /** The first interval if there is reason to doubt the result. */
-    private static final long RECHECK_SOON_NS = 2_000 * MS;
+    private static final long RECHECK_IN_DOUBT_NS = 2_000 * MS;
 
     private static final long RECHECK_NS = 120_000 * MS;
     private static final long RECHECK_MAX_NS = 3_600_000 * MS;
@@ -262,7 +262,8 @@ final class NatTypeDetector {
             return;
         }
         boolean doubtful = reflectorsMissed || probeSeen == null || own.ip().isLoopback();
-        recheckIntervalNs = Math.clamp(2 * recheckIntervalNs, doubtful ? RECHECK_SOON_NS : RECHECK_NS, RECHECK_MAX_NS);
+        recheckIntervalNs =
+                Math.clamp(2 * recheckIntervalNs, doubtful ? RECHECK_IN_DOUBT_NS : RECHECK_NS, RECHECK_MAX_NS);
         timers.set(Timer.RECHECK, context.now() + recheckIntervalNs);
     }
 

@@ -1,7 +1,6 @@
 package dev.starling.internal.srp;
 
 import static dev.starling.internal.core.util.Nanos.MS;
-import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -20,6 +19,7 @@ import dev.starling.internal.srp.peers.PingExtension;
 import dev.starling.internal.srp.sending.CongestionController;
 import dev.starling.internal.srp.sending.DestinationFilter;
 import dev.starling.internal.srp.sending.SendClass;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class PingHandler {
     private static final int PENDING_MAX = 4096;
     private static final int CHALLENGED_MAX = 1024;
-    private static final long PENDING_NS = 5 * SECOND;
     /** The number of unanswered heartbeats after which a peer gets no more packets. */
     private static final int SUSPECT_AFTER = 2;
 
@@ -188,7 +187,7 @@ final class PingHandler {
 
     private String expectPong(PendingPing ping) {
         String id = context.nonce();
-        pending.put(id, ping, context.now() + PENDING_NS);
+        pending.put(id, ping, context.now() + SrpTiming.PONG_TIMEOUT_NS);
         return id;
     }
 
@@ -347,7 +346,7 @@ final class PingHandler {
         if (challenged.get(from, context.now()) != null) {
             return;
         }
-        challenged.put(from, Boolean.TRUE, context.now() + SECOND / 2);
+        challenged.put(from, Boolean.TRUE, context.now() + SrpTiming.CHALLENGE_INTERVAL_NS);
         SrpPacket.Builder ping =
                 pingBuilder(expectPong(new PendingPing(from, socket, Purpose.CHALLENGE, context.now(), null)));
         for (GroupId group : context.groups.ids()) {

@@ -9,6 +9,7 @@ import dev.starling.internal.srp.cache.PacketCache;
 import dev.starling.internal.srp.cache.PacketLifetime;
 import dev.starling.internal.srp.cache.PacketOrigin;
 import dev.starling.internal.srp.group.GroupId;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the original (§2 S).
  */
 final class PublishHandler {
-    private static final int SEEN_TICKS = 6;
     /**
      * The time for which the id of a removed packet is remembered to prevent replays. By then all other copies have
      * expired (§16).
@@ -172,7 +172,8 @@ final class PublishHandler {
     void store(SrpPacket packet, @Nullable Endpoint from) {
         context.seenPackets.remember(
                 packet.packetId(),
-                context.now() + SEEN_TICKS * context.config.timers().keepalive());
+                context.now()
+                        + SrpTiming.MESSAGE_SEEN_TICKS * context.config.timers().keepalive());
         if (context.now() >= restoredOwnUntilNs) {
             restoredOwnUntilNs = Env.NEVER;
             // The spared packets may include own and unread messages of a group that a later run joins.

@@ -1,5 +1,7 @@
 package dev.starling.internal.srp;
 
+import static dev.starling.internal.core.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
@@ -28,7 +30,8 @@ final class Publisher {
     /** The maximum number of packets that wait for a connection or for send capacity. */
     static final int OUTBOX_MAX = 8192;
 
-    private static final long PACE_NS = 4_000_000L;
+    /** The interval at which waiting packets move to the send queue. */
+    private static final long SEND_INTERVAL_NS = 4 * MS;
 
     private final SrpContext context;
     private final PingHandler pingHandler;
@@ -240,7 +243,7 @@ final class Publisher {
             send((singleWasLast ? singles : fragments).remove());
         }
         if (waiting() > 0) {
-            nextNs = context.now() + PACE_NS;
+            nextNs = context.now() + SEND_INTERVAL_NS;
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.internal.srp;
 
+import static dev.starling.internal.core.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.collections.ExpiringMap;
@@ -12,6 +14,7 @@ import dev.starling.internal.srp.group.StrictGroupCipher.Kind;
 import dev.starling.internal.srp.group.StrictGroupCipher.SignedContent;
 import dev.starling.internal.srp.peers.KnownPeer;
 import dev.starling.internal.srp.sending.SendClass;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +28,9 @@ final class QueryHandler {
     private static final Bytes ANSWER = Bytes.utf8("2");
     private static final int ID_LENGTH = 32;
     private static final int ROUTES_OWN_MAX = 1024;
-    private static final long NEXT_FRAGMENT_NS = 10_000_000_000L;
-    private static final long OWN_NS = 60_000_000_000L;
+
+    /** The time for which responses to a query of this peer are accepted. */
+    private static final long LOCAL_QUERY_EXPIRY_NS = 60 * SECOND;
 
     /** The next hop for the responses to a query. */
     private record Route(Endpoint to, int socket) {}
@@ -76,7 +80,8 @@ final class QueryHandler {
         }
         Bytes queryId = context.randomBytes(ID_LENGTH);
         StrictGroup strict = strictGroup(command.keys());
-        localQueries.put(queryId, new LocalQuery(command.token(), command.keys()), context.now() + OWN_NS);
+        localQueries.put(
+                queryId, new LocalQuery(command.token(), command.keys()), context.now() + LOCAL_QUERY_EXPIRY_NS);
         Bytes body = strict == null
                 ? command.json()
                 : SealedQuery.write(strict.sealForQuery(context, Kind.QUERY, queryId, command.json()));
@@ -92,7 +97,7 @@ final class QueryHandler {
     /** Requests one packet from one neighbour. */
     void fetch(KnownPeer peer, Bytes packetId) {
         Bytes queryId = context.randomBytes(ID_LENGTH);
-        localQueries.put(queryId, new LocalQuery(0, null), context.now() + OWN_NS);
+        localQueries.put(queryId, new LocalQuery(0, null), context.now() + LOCAL_QUERY_EXPIRY_NS);
         Bytes json = Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}");
         SrpPacket packet = queryPacket(queryId, json).hops(SrpContext.HOPS_MAX).build();
         context.send(peer, packet, SendClass.CONTROL);
@@ -247,7 +252,7 @@ final class QueryHandler {
                 seen, context.now() + context.config.timers().keepalive());
         if (local != null) {
             // On a slow path, a long response can outlast the query's timeout, so each fragment extends it.
-            localQueries.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
+            localQueries.extend(packet.usr3(), context.now() + SrpTiming.FRAGMENT_GAP_NS, context.now());
             deliver(local, from, packet);
             return;
         }
@@ -264,7 +269,7 @@ final class QueryHandler {
             context.reject(SrpRejection.HOPS);
             return;
         }
-        routes.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
+        routes.extend(packet.usr3(), context.now() + SrpTiming.FRAGMENT_GAP_NS, context.now());
         context.send(
                 route.to(),
                 route.socket(),

@@ -41,8 +41,13 @@ final class ReplicationTracker {
     private static final int WATCHES_MAX = 64;
     private static final int PEERS_AT_ONCE = 4;
     private static final int IDS_AT_ONCE = 48;
-    private static final long WATCH_NS = 60_000 * MS;
-    private static final long FIRST_NS = 60 * MS;
+
+    /** The longest time for which the holders of a message are counted. */
+    private static final long TRACKING_MAX_NS = 60_000 * MS;
+
+    /** The delay before the neighbours are first asked whether they hold a message. */
+    private static final long FIRST_REQUEST_DELAY_NS = 60 * MS;
+
     private static final long PERIOD_MAX_NS = 1000 * MS;
     private static final int HOLDERS_MAX = 16;
 
@@ -76,14 +81,14 @@ final class ReplicationTracker {
         final long untilNs;
         final Map<Bytes, BitSet> heldBy = new LinkedHashMap<>();
         long nextNs;
-        long periodNs = 2 * FIRST_NS;
+        long periodNs = 2 * FIRST_REQUEST_DELAY_NS;
         int holders;
 
         Watch(long token, List<Bytes> ids, long nowNs) {
             this.token = token;
             this.ids = ids;
-            untilNs = nowNs + WATCH_NS;
-            nextNs = nowNs + FIRST_NS;
+            untilNs = nowNs + TRACKING_MAX_NS;
+            nextNs = nowNs + FIRST_REQUEST_DELAY_NS;
         }
 
         boolean complete(KnownPeer peer) {
@@ -262,7 +267,7 @@ final class ReplicationTracker {
     long deadlineNs() {
         long next = unconfirmed.isEmpty() ? Env.NEVER : checkNs;
         if (!receipts.isEmpty()) {
-            next = Math.min(next, receipts.getFirst().askedNs() + WATCH_NS);
+            next = Math.min(next, receipts.getFirst().askedNs() + TRACKING_MAX_NS);
         }
         for (Watch watch : watches.values()) {
             next = Math.min(next, watch.nextNs);
@@ -326,7 +331,7 @@ final class ReplicationTracker {
         if (context.now() >= checkNs) {
             checkBeforeExpiry();
         }
-        receipts.removeIf(receipt -> receipt.askedNs() + WATCH_NS <= context.now());
+        receipts.removeIf(receipt -> receipt.askedNs() + TRACKING_MAX_NS <= context.now());
         for (Watch watch : watches.values()) {
             if (watch.untilNs <= context.now() && watch.holders == 0) {
                 context.emit(new SrpEvent.Holders(watch.token, 0));

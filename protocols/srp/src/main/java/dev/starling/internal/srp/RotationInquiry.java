@@ -1,11 +1,11 @@
 package dev.starling.internal.srp;
 
-import static dev.starling.internal.core.util.Nanos.MS;
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.srp.peers.KnownPeer;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -17,13 +17,9 @@ import java.util.Set;
  */
 final class RotationInquiry {
     private static final int NEIGHBOURS_MAX = 4;
-    private static final long ROUND_NS = 250 * MS;
-
-    /** The time without a new packet after which an inquiry ends, because reference peers and full caches give no clear result. */
-    private static final long QUIET_NS = 4 * SECOND;
 
     /** The longest inquiry, so that a neighbour cannot prolong it by pushing packets. */
-    private static final long LONGEST_NS = 60 * SECOND;
+    private static final long INQUIRY_MAX_NS = 60 * SECOND;
 
     private final SrpContext context;
     private final RotationHold hold;
@@ -106,11 +102,11 @@ final class RotationInquiry {
         if (startedNs == Env.NEVER || !hold.hasHeardSince(startedNs)) {
             startedNs = now;
         }
-        nextRoundNs = now + ROUND_NS;
+        nextRoundNs = now + SrpTiming.INQUIRY_ROUND_NS;
         List<KnownPeer> open =
                 asked.stream().filter(peer -> !exhausted.contains(peer.id)).toList();
-        boolean done = open.isEmpty() || now - Math.max(startedNs, progressNs) >= QUIET_NS;
-        if ((done && !delivering) || now - startedNs >= LONGEST_NS) {
+        boolean done = open.isEmpty() || now - Math.max(startedNs, progressNs) >= SrpTiming.INQUIRY_QUIET_NS;
+        if ((done && !delivering) || now - startedNs >= INQUIRY_MAX_NS) {
             end();
             hold.settle();
             publisher.release();

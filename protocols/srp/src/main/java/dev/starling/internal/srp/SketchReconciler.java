@@ -10,6 +10,7 @@ import dev.starling.internal.srp.peers.KnownPeer;
 import dev.starling.internal.srp.sending.SendClass;
 import dev.starling.internal.srp.sketch.IbltSketch;
 import dev.starling.internal.srp.sketch.SyncNote;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -43,12 +44,12 @@ final class SketchReconciler {
 
     private static final int OPEN_MAX = 16;
     private static final int ATTEMPTS_MAX = 4;
-    /** The timeout for the remaining symbols of a batch. The next constant is the timeout for requested symbols. */
-    private static final long REST_NS = 100 * MS;
 
-    private static final long MORE_NS = 600 * MS;
+    /** The timeout for the remaining symbols of a batch. */
+    private static final long BATCH_TIMEOUT_NS = 100 * MS;
+
     /** The time after a probe in which symbols are accepted as its response. */
-    private static final long ANSWER_NS = 5000 * MS;
+    private static final long PROBE_TIMEOUT_NS = 5000 * MS;
 
     /**
      * The number of ids processed per second, which takes about 10 % of a core. The next constant divides it to give
@@ -104,7 +105,7 @@ final class SketchReconciler {
     void probe(KnownPeer peer, boolean answer) {
         SyncNote.Probe probe = new SyncNote.Probe(
                 answer, hash(), context.cache.packets(), context.cache.tally().encode());
-        peer.syncAnswersUntilNs = context.now() + ANSWER_NS;
+        peer.syncAnswersUntilNs = context.now() + PROBE_TIMEOUT_NS;
         context.send(peer, probe, SendClass.CONTROL);
     }
 
@@ -236,7 +237,7 @@ final class SketchReconciler {
             incoming.symbols[note.from() + i] = note.symbols().get(i);
             incoming.known.set(note.from() + i);
         }
-        incoming.dueNs = context.now() + REST_NS;
+        incoming.dueNs = context.now() + BATCH_TIMEOUT_NS;
         open.put(peer, incoming);
         if (incoming.known.cardinality() == incoming.symbols.length) {
             decode(peer, incoming);
@@ -260,7 +261,7 @@ final class SketchReconciler {
             bySummaries.accept(peer);
         } else if (++incoming.attempts < ATTEMPTS_MAX && open.size() < OPEN_MAX) {
             int end = gap < count ? count : Math.min(SYMBOLS_MAX, count + Math.max(SyncNote.SYMBOLS_MAX, count / 2));
-            incoming.dueNs = context.now() + MORE_NS;
+            incoming.dueNs = context.now() + SrpTiming.RESPONSE_NS;
             open.put(peer, incoming);
             context.send(peer, new SyncNote.MoreSymbols(incoming.salt, incoming.hash, gap, end), SendClass.CONTROL);
         } else {

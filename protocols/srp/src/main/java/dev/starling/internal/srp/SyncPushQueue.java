@@ -1,6 +1,7 @@
 package dev.starling.internal.srp;
 
 import static dev.starling.internal.core.util.Nanos.MS;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
@@ -8,6 +9,7 @@ import dev.starling.internal.core.collections.ExpiringMap;
 import dev.starling.internal.srp.peers.KnownPeer;
 import dev.starling.internal.srp.sending.ReferencePeerQuota;
 import dev.starling.internal.srp.sending.SendClass;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,46 +34,24 @@ final class SyncPushQueue {
     private static final int WAITING_MAX = 32_768;
     private static final int OFFERED_MAX = 32_768;
     private static final int AT_ONCE = 2048;
-    private static final long PACE_NS = 5 * MS;
-    /**
-     * The delay before sending. Differences are found in id order, and collecting them briefly allows sending them
-     * oldest first.
-     */
-    private static final long GATHER_NS = 20 * MS;
-    /**
-     * The initial backoff before a packet is pushed again to a peer that still lacks it. It quadruples with each
-     * attempt.
-     */
-    private static final long RETRY_NS = 20_000 * MS;
 
-    /** The earlier first retry for a peer that supports notes, because a datagram is more often lost than refused. */
-    private static final long LOST_NS = 2000 * MS;
+    /** The interval at which queued packets move to the send queue. */
+    private static final long SEND_INTERVAL_NS = 5 * MS;
 
-    private static final long RETRY_MAX_NS = 6L * 3600 * 1000 * MS;
-    /** The time for which a packet that was published to a peer is assumed to be in flight. */
-    private static final long IN_FLIGHT_NS = 1000 * MS;
+    /** The initial backoff before a packet is pushed again to a peer that still lacks it. It quadruples with each attempt. */
+    private static final long BACKOFF_NS = 20 * SECOND;
 
-    /** The time that feeders usually take to deliver a new packet to all peers. */
-    private static final long FEEDING_NS = 400 * MS;
+    /** The longest backoff. */
+    private static final long BACKOFF_MAX_NS = 6 * 3600 * SECOND;
 
-    /**
-     * The age below which a pushed packet is not marked, so that the receiver relays it. Its feeders missed the packet,
-     * so the peers that it feeds may lack it too.
-     */
-    private static final long YOUNG_NS = 3000 * MS;
+    /** The age at which a comparison is stale, because the packets that were then in flight from the peer's feeders have arrived. */
+    private static final long COMPARISON_STALE_NS = SrpTiming.IN_FLIGHT_NS;
 
-    /**
-     * The maximum age of a comparison for pushing a packet that the peer's feeders may be delivering. The next constant
-     * is how long feeders may take on slow links.
-     */
-    private static final long FRESH_NS = 1000 * MS;
+    /** The time that feeders may take to deliver a packet over slow links. */
+    private static final long SPREAD_MAX_NS = 300 * SECOND;
 
-    private static final long SLOW_FEEDING_NS = 300_000 * MS;
-
-    /**
-     * The maximum wait for the quota of a reference peer. Finding the packet again would take hundreds of summaries.
-     */
-    private static final long QUOTA_NS = 30_000 * MS;
+    /** The longest wait for the quota of a reference peer. Finding the packet again would take hundreds of summaries. */
+    private static final long QUOTA_WAIT_NS = 30 * SECOND;
 
     private record QueuedPacket(Bytes packetId, long atNs) {}
 
@@ -103,10 +83,10 @@ final class SyncPushQueue {
      * of them is presumably new to the peer.
      */
     boolean enqueue(KnownPeer peer, Collection<Bytes> ids) {
-        boolean fed = peer.choosesFeeders && context.now() - peer.directNs >= IN_FLIGHT_NS;
+        boolean fed = peer.choosesFeeders && context.now() - peer.directNs >= SrpTiming.IN_FLIGHT_NS;
         boolean any = false;
         for (Bytes id : ids) {
-            if (fed && context.cache.spreadingForNs(id, context.now()) < FEEDING_NS) {
+            if (fed && context.cache.spreadingForNs(id, context.now()) < SrpTiming.SPREAD_NS) {
                 continue;
             }
             Offered before = offered.get(new Offer(peer.id, id), context.now());
@@ -123,7 +103,7 @@ final class SyncPushQueue {
                             .put(context.cache.insertionOrder(id), new QueuedPacket(id, context.now()))
                     == null) {
                 count++;
-                nextNs = Math.min(nextNs, context.now() + GATHER_NS);
+                nextNs = Math.min(nextNs, context.now() + SrpTiming.PUSH_DELAY_NS);
             }
         }
         return any;
@@ -139,7 +119,7 @@ final class SyncPushQueue {
 
     /** Records that a local packet was published to a peer, so that it is not pushed again while it is in flight. */
     void published(KnownPeer peer, Bytes packetId) {
-        long retryNs = context.now() + IN_FLIGHT_NS;
+        long retryNs = context.now() + SrpTiming.IN_FLIGHT_NS;
         offered.put(new Offer(peer.id, packetId), new Offered(0, retryNs), retryNs);
     }
 
@@ -147,10 +127,12 @@ final class SyncPushQueue {
         Offer offer = new Offer(peer.id, packetId);
         Offered before = offered.get(offer, context.now());
         long waitedNs = before == null ? 0 : before.waitNs();
-        long waitNs =
-                waitedNs == 0 && peer.supportsNotes() ? LOST_NS : Math.clamp(4 * waitedNs, RETRY_NS, RETRY_MAX_NS);
+        // A peer that supports notes gets an early first retry, because a datagram is more often lost than refused.
+        long waitNs = waitedNs == 0 && peer.supportsNotes()
+                ? SrpTiming.PUSH_LOST_NS
+                : Math.clamp(4 * waitedNs, BACKOFF_NS, BACKOFF_MAX_NS);
         long retryNs = context.now() + waitNs;
-        offered.put(offer, new Offered(waitNs, retryNs), retryNs + Math.max(waitNs, 2 * RETRY_NS - waitNs));
+        offered.put(offer, new Offered(waitNs, retryNs), retryNs + Math.max(waitNs, 2 * BACKOFF_NS - waitNs));
     }
 
     long deadlineNs() {
@@ -189,7 +171,7 @@ final class SyncPushQueue {
                 waiting.putLast(peer.id, packets);
             }
         }
-        nextNs = waiting.isEmpty() ? Env.NEVER : context.now() + PACE_NS;
+        nextNs = waiting.isEmpty() ? Env.NEVER : context.now() + SEND_INTERVAL_NS;
     }
 
     /**
@@ -199,9 +181,8 @@ final class SyncPushQueue {
     private boolean isOvertaken(KnownPeer peer, QueuedPacket planned) {
         long now = context.now();
         return peer.choosesFeeders
-                && now - planned.atNs() > FRESH_NS
-                && context.cache.spreadingForNs(planned.packetId(), now)
-                        < Math.min(SLOW_FEEDING_NS, now - peer.directNs);
+                && now - planned.atNs() > COMPARISON_STALE_NS
+                && context.cache.spreadingForNs(planned.packetId(), now) < Math.min(SPREAD_MAX_NS, now - peer.directNs);
     }
 
     /** Sends or discards a queued packet. Returns false if the packet must wait for the peer's quota. */
@@ -212,7 +193,7 @@ final class SyncPushQueue {
             return true;
         }
         if (!context.withinQuota(peer, packet)) {
-            if (context.now() - planned.atNs() < QUOTA_NS) {
+            if (context.now() - planned.atNs() < QUOTA_WAIT_NS) {
                 return false;
             }
             context.reject(SrpRejection.PEER_QUOTA, peer.endpoint.toString());
@@ -221,7 +202,8 @@ final class SyncPushQueue {
         }
         offer(peer, packetId);
         heartbeats.sent(peer);
-        boolean spreads = peer.choosesFeeders && context.cache.spreadingForNs(packetId, context.now()) < YOUNG_NS;
+        boolean spreads = peer.choosesFeeders
+                && context.cache.spreadingForNs(packetId, context.now()) < SrpTiming.RELAYED_PUSH_AGE_NS;
         boolean mark = peer.starling && !spreads && !SrpPacket.isSet(packet.usr4());
         context.send(peer, mark ? packet.with().usr4(MARK).build() : packet, SendClass.SYNC);
         return true;

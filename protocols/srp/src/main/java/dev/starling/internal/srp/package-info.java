@@ -47,6 +47,7 @@
  *        ├─► srp.peers     the peer table, feeder selection and the address book
  *        ├─► srp.sketch    set reconciliation and its messages
  *        ├─► srp.sending   rate limits, priorities and congestion control
+ *        ├─► srp.timing    the times that depend on each other, and their relations
  *        └─► nat           NAT behaviour, independent of the protocol
  * </pre>
  */

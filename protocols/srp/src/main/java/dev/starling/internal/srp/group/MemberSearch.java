@@ -5,6 +5,7 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.internal.core.collections.TokenBucket;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
  */
 public final class MemberSearch {
     /** The delay before each request to the bootstrap peers. They outlast the time in which a restarted one regains its peers. */
-    private static final long[] DELAYS_NS = {30 * MS, SECOND, 4 * SECOND, 15 * SECOND, 40 * SECOND};
+    private static final long[] DELAYS_NS = {30 * MS, SrpTiming.SEARCH_RETRY_NS, 4 * SECOND, 15 * SECOND, 40 * SECOND};
 
     private static final int REQUESTS_PER_SECOND = 10;
     private static final int REQUESTS_AT_ONCE = 100;

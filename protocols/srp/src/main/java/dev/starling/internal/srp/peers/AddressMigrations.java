@@ -1,10 +1,9 @@
 package dev.starling.internal.srp.peers;
 
-import static dev.starling.internal.core.util.Nanos.SECOND;
-
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.collections.ExpiringMap;
+import dev.starling.internal.srp.timing.SrpTiming;
 
 /**
  * Tracks the peers that have validated a new address. A single forged ping cannot redirect a peer (§16), because the
@@ -13,10 +12,6 @@ import dev.starling.internal.core.collections.ExpiringMap;
  */
 public final class AddressMigrations {
     private static final int MAX = 256;
-    /** The time for which a validated endpoint must stay silent before another replaces it. */
-    private static final long SILENCE_NS = 3 * SECOND;
-
-    private static final long EXPIRY_NS = 10 * SECOND;
 
     private record Candidate(Endpoint endpoint, int socket, int natBits, IdentityProof proof, long sinceNs) {}
 
@@ -32,7 +27,8 @@ public final class AddressMigrations {
         // Each heartbeat from the new endpoint validates it again, which must not prolong the wait.
         Candidate earlier = candidates.get(peer.id, now);
         long sinceNs = earlier != null && endpoint.equals(peer.newEndpoint) ? earlier.sinceNs() : now;
-        candidates.put(peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + EXPIRY_NS);
+        candidates.put(
+                peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + SrpTiming.MIGRATION_EXPIRY_NS);
         peer.newEndpoint = endpoint;
     }
 
@@ -43,7 +39,7 @@ public final class AddressMigrations {
             peer.newEndpoint = null;
             return false;
         }
-        if (now - candidate.sinceNs() < SILENCE_NS) {
+        if (now - candidate.sinceNs() < SrpTiming.MIGRATION_SILENCE_NS) {
             return false;
         }
         candidates.remove(peer.id, now);

@@ -21,13 +21,15 @@ public final class AddressProber {
     private static final long ISOLATED_INTERVAL_NS = 2 * SECOND;
 
     /**
-     * The maximum number of neighbours gained this way within {@link #FOUND_NS}. While packets are flowing, caches
+     * The maximum number of neighbours gained this way within {@link #QUOTA_PERIOD_NS}. While packets are flowing, caches
      * always differ, so the next constant allows only one.
      */
     private static final int FOUND_MAX = 4;
 
     private static final int FOUND_WHILE_BUSY_MAX = 1;
-    private static final long FOUND_NS = 600 * SECOND;
+
+    /** The period in which the neighbours gained by probes are counted. */
+    private static final long QUOTA_PERIOD_NS = 600 * SECOND;
 
     private record Found(Endpoint at, long atNs) {}
 
@@ -110,7 +112,7 @@ public final class AddressProber {
             return;
         }
         long recent = found.stream()
-                .filter(each -> environment.now() - each.atNs() < FOUND_NS)
+                .filter(each -> environment.now() - each.atNs() < QUOTA_PERIOD_NS)
                 .count();
         boolean quiet = environment.isQuiet();
         if (environment.isIsolated()) {

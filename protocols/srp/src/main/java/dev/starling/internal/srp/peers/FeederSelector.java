@@ -4,6 +4,7 @@ import static dev.starling.internal.core.util.Nanos.MS;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,19 +29,21 @@ import org.jspecify.annotations.Nullable;
  * while after one has disappeared, the others are asked to confirm whenever they are silent.
  */
 public final class FeederSelector {
-    private static final long RETRY_NS = 500 * MS;
+    /** The shortest interval between two requests to one feeder. */
+    private static final long REQUEST_RETRY_NS = 500 * MS;
+
     private static final int REQUESTS_MAX = 3;
-    private static final long WATCH_NS = 900 * MS;
     private static final int STRIKES_MAX = 2;
-    /**
-     * The backoff for a feeder that did not respond, which may not have been ready. The next, longer one is for a
-     * feeder that responds but delivers nothing.
-     */
-    private static final long SILENT_NS = 4000 * MS;
 
-    private static final long USELESS_NS = 60_000 * MS;
+    /** The time in which a new connection becomes ready. It is also the backoff for a feeder that did not respond. */
+    private static final long WARM_UP_NS = 4000 * MS;
 
-    private static final long UNSTEADY_NS = 10_000 * MS;
+    /** The backoff for a feeder that responds but delivers nothing. */
+    private static final long UNPRODUCTIVE_BACKOFF_NS = 60_000 * MS;
+
+    /** The time after the loss of a feeder in which the silent ones are asked to confirm. */
+    private static final long CHURN_WINDOW_NS = 10_000 * MS;
+
     private static final long EXTRA_FEEDER_NS = 600_000 * MS;
     private static final int FED_MAX = 64;
     private static final int FED_BY_INDEXED_MAX = 2048;
@@ -247,14 +250,16 @@ public final class FeederSelector {
 
     private void requestFeed(Feeder feeder) {
         feeder.requests++;
-        feeder.retryNs = environment.now() + Math.max(RETRY_NS, feeder.peer.roundTripNs);
+        feeder.retryNs = environment.now() + Math.max(REQUEST_RETRY_NS, feeder.peer.roundTripNs);
         nextNs = Math.min(nextNs, feeder.retryNs);
         environment.requestFeed(feeder.peer, true);
     }
 
     private void reconfirmSilent(Predicate<Feeder> wanted) {
         for (Feeder feeder : feeders) {
-            if (feeder.agreed && wanted.test(feeder) && !feeder.peer.heardSince(environment.now() - 2 * WATCH_NS)) {
+            if (feeder.agreed
+                    && wanted.test(feeder)
+                    && !feeder.peer.heardSince(environment.now() - 2 * SrpTiming.FEEDER_WATCH_NS)) {
                 reconfirm(feeder);
             }
         }
@@ -277,7 +282,7 @@ public final class FeederSelector {
      * one, because any peer can be first with junk.
      */
     public void onRepairedBy(KnownPeer peer) {
-        if (chooses() && !peer.indexed && isCandidate(peer) && environment.now() - peer.directNs >= SILENT_NS) {
+        if (chooses() && !peer.indexed && isCandidate(peer) && environment.now() - peer.directNs >= WARM_UP_NS) {
             dismissExtraFeeder();
             extraFeeder = peer;
             extraFeederUntilNs = environment.now() + EXTRA_FEEDER_NS;
@@ -297,7 +302,7 @@ public final class FeederSelector {
     public void onFirstCopy(Bytes packetId, @Nullable KnownPeer from) {
         if (watched == null && !feeders.isEmpty()) {
             watched = packetId;
-            watchedUntilNs = environment.now() + WATCH_NS;
+            watchedUntilNs = environment.now() + SrpTiming.FEEDER_WATCH_NS;
             for (Feeder feeder : feeders) {
                 // A feeder that this peer also feeds may get the packet from here, and would not send it back.
                 feeder.expected = feeder.agreed && !fed.contains(feeder.peer);
@@ -340,9 +345,9 @@ public final class FeederSelector {
                 // A peer that never confirmed may simply be refusing, and may be drawn repeatedly, so it does not
                 // indicate churn.
                 if (feeder.everAgreed) {
-                    unsteadyUntilNs = now + UNSTEADY_NS;
+                    unsteadyUntilNs = now + CHURN_WINDOW_NS;
                 }
-                dismiss(feeder, SILENT_NS);
+                dismiss(feeder, WARM_UP_NS);
             }
         }
         choose();
@@ -359,7 +364,7 @@ public final class FeederSelector {
             feeder.expected = false;
             missing++;
             if (++feeder.strikes >= STRIKES_MAX && peers.anyDirect(this::isCandidate)) {
-                dismiss(feeder, USELESS_NS);
+                dismiss(feeder, UNPRODUCTIVE_BACKOFF_NS);
             } else {
                 reconfirm(feeder);
             }

@@ -2,6 +2,8 @@ package dev.starling.internal.srp.sending;
 
 import static dev.starling.internal.core.util.Nanos.MS;
 
+import dev.starling.internal.srp.timing.SrpTiming;
+
 /**
  * The congestion controller and pacer for one endpoint (docs/protocol/srp.md §20). Version 6 has no acknowledgements,
  * so pings are interleaved with the data. Each pong yields an RTT sample and, from a Starling peer, the number of
@@ -11,9 +13,6 @@ import static dev.starling.internal.core.util.Nanos.MS;
 public final class CongestionController {
     /** The count of a peer that does not report received datagrams. */
     public static final long UNCOUNTED = -1;
-
-    /** The maximum interval between datagrams, so that a silent path is always retried. */
-    static final long SLOWEST_NS = 100_000_000L;
 
     private static final int WINDOW_FIRST = 16;
     private static final int WINDOW_MIN = 2;
@@ -28,18 +27,17 @@ public final class CongestionController {
     private static final int GROWTH_SHARE = 16;
     private static final long ROUND_TRIP_UNKNOWN_NS = 200 * MS;
 
-    /**
-     * The queuing delay above which the window shrinks, as in LEDBAT (RFC 6817). The next constant is the delay that
-     * ends slow start.
-     */
+    /** The queuing delay above which the window shrinks, as in LEDBAT (RFC 6817). */
     private static final long QUEUE_MAX_NS = 100 * MS;
 
-    private static final long QUEUE_BEGINS_NS = 40 * MS;
+    /** The queuing delay that ends slow start. */
+    private static final long SLOW_START_QUEUE_MAX_NS = 40 * MS;
+
     /** The multiple of the jitter by which a typical round trip exceeds the shortest one. */
     private static final int JITTER_FACTOR = 4;
 
     /** The period of the minimum RTT filter. A minimum is valid for one to two periods, because routes change. */
-    private static final long SHORTEST_NS = 15_000 * MS;
+    private static final long MIN_RTT_PERIOD_NS = 15_000 * MS;
 
     /** The time at the minimum window after which a remaining queuing delay is attributed to other causes. */
     private static final long STANDING_QUEUE_NS = 2000 * MS;
@@ -119,7 +117,9 @@ public final class CongestionController {
     /** Returns the time at which the next datagram may be sent. */
     long nextNs() {
         boolean answersKeepUp = sent - lastPong.sent() < 2 * window + 2 * PING_SPACING_MIN;
-        return answersKeepUp ? Math.min(dueNs, pacedNs + SLOWEST_NS) : pacedNs + SLOWEST_NS;
+        return answersKeepUp
+                ? Math.min(dueNs, pacedNs + SrpTiming.SEND_INTERVAL_MAX_NS)
+                : pacedNs + SrpTiming.SEND_INTERVAL_MAX_NS;
     }
 
     /** Returns whether a datagram may be sent now, and advances the pacer if so. */
@@ -128,7 +128,7 @@ public final class CongestionController {
             heldBack = true;
             return false;
         }
-        long gapNs = Math.min(SLOWEST_NS, (long) (roundTripNs / window));
+        long gapNs = Math.min(SrpTiming.SEND_INTERVAL_MAX_NS, (long) (roundTripNs / window));
         dueNs = Math.max(dueNs, nowNs - Math.max(SLACK_NS, SLACK_DATAGRAMS * gapNs)) + gapNs;
         pacedNs = nowNs;
         return true;
@@ -142,11 +142,15 @@ public final class CongestionController {
     /** Returns whether a ping should follow the datagram that was just admitted. */
     boolean needsPing() {
         // A reference peer scans its whole cache for each pong, so ping it less often.
-        if (received == UNCOUNTED && lastPong.number() > 0 && pacedNs - lastPing.atNs() < SLOWEST_NS) {
+        if (received == UNCOUNTED
+                && lastPong.number() > 0
+                && pacedNs - lastPing.atNs() < SrpTiming.SEND_INTERVAL_MAX_NS) {
             return false;
         }
         return sent - lastPing.sent() >= Math.max(PING_SPACING_MIN, window / PINGS_PER_WINDOW)
-                || (heldBack && pacedNs - lastPing.atNs() >= Math.clamp(roundTripNs, SLOWEST_NS, PING_RETRY_MAX_NS));
+                || (heldBack
+                        && pacedNs - lastPing.atNs()
+                                >= Math.clamp(roundTripNs, SrpTiming.SEND_INTERVAL_MAX_NS, PING_RETRY_MAX_NS));
     }
 
     /** Records that a ping is being sent, and returns its mark. */
@@ -182,7 +186,7 @@ public final class CongestionController {
         if (queueNs <= QUEUE_MAX_NS || window > WINDOW_MIN) {
             yieldingNs = nowNs;
         }
-        slowStart &= queueNs < QUEUE_BEGINS_NS;
+        slowStart &= queueNs < SLOW_START_QUEUE_MAX_NS;
         if (mark.sent() <= shrunkAt) {
             lost = 0;
             sampled = 0;
@@ -207,7 +211,7 @@ public final class CongestionController {
      * pong does not count as a queue. With jitter, the minimum is a lucky sample that most others exceed, so that part is subtracted.
      */
     private long queueNs(long sampleNs, long nowNs) {
-        if (nowNs - shortestSinceNs >= SHORTEST_NS) {
+        if (nowNs - shortestSinceNs >= MIN_RTT_PERIOD_NS) {
             shortestBeforeNs = shortestNs;
             shortestNs = sampleNs;
             shortestSinceNs = nowNs;

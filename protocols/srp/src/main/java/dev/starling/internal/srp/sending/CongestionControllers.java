@@ -2,6 +2,7 @@ package dev.starling.internal.srp.sending;
 
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.collections.RateTable;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,8 +18,8 @@ public final class CongestionControllers {
     /** The number of datagrams that may be sent in a burst before an endpoint gets a controller. */
     static final int INITIAL_BURST = 16;
 
-    /** The time without a ping after which a controller is discarded as stale. */
-    private static final long IDLE_NS = 5_000_000_000L;
+    /** The time after its last ping at which a controller is discarded, because no pong can update it any more. */
+    private static final long IDLE_NS = SrpTiming.PONG_TIMEOUT_NS;
 
     /** A ping that is due. */
     public record DuePing(Endpoint to, CongestionController.Mark mark) {}
@@ -37,7 +38,7 @@ public final class CongestionControllers {
      */
     public CongestionControllers(ToLongFunction<Endpoint> roundTripNs, int endpoints) {
         this.roundTripNs = roundTripNs;
-        initialBursts = new RateTable<>(1, CongestionController.SLOWEST_NS, INITIAL_BURST, endpoints);
+        initialBursts = new RateTable<>(1, SrpTiming.SEND_INTERVAL_MAX_NS, INITIAL_BURST, endpoints);
     }
 
     /** Returns whether a datagram of this class may be sent now, and counts it if so. */

@@ -1,9 +1,8 @@
 package dev.starling.internal.srp.sending;
 
-import static dev.starling.internal.core.util.Nanos.SECOND;
-
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.collections.ExpiringMap;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.List;
 
 /**
@@ -15,17 +14,6 @@ import java.util.List;
  * one slot for all short-lived ones.
  */
 public final class SeenPackets {
-    /**
-     * The limit of the short partition, for the ids of all packets other than messages, which last one or two ticks.
-     */
-    private static final long SHORT_NS = 90 * SECOND;
-
-    /**
-     * The limit of the middle partition, for the six ticks in which a message may still be in flight. Longer-lived ids
-     * protect against replays.
-     */
-    private static final long MIDDLE_NS = 1800 * SECOND;
-
     private final ExpiringMap<Bytes, Boolean> shortLived;
     private final ExpiringMap<Bytes, Boolean> mediumLived;
     private final ExpiringMap<Bytes, Boolean> longLived;
@@ -62,8 +50,9 @@ public final class SeenPackets {
      */
     public void remember(Bytes id, long untilNs) {
         long remainingNs = untilNs - latestNs;
-        ExpiringMap<Bytes, Boolean> part =
-                remainingNs <= SHORT_NS ? shortLived : remainingNs <= MIDDLE_NS ? mediumLived : longLived;
+        ExpiringMap<Bytes, Boolean> part = remainingNs <= SrpTiming.SEEN_SHORT_NS
+                ? shortLived
+                : remainingNs <= SrpTiming.SEEN_MIDDLE_NS ? mediumLived : longLived;
         // Any time works as "now", because an expired entry ends earlier than the requested time.
         if (!part.extend(id, untilNs, Long.MIN_VALUE)) {
             part.put(id, Boolean.TRUE, untilNs);

@@ -1,8 +1,7 @@
 package dev.starling.internal.srp.sketch;
 
-import static dev.starling.internal.core.util.Nanos.MS;
-
 import dev.starling.core.Bytes;
+import dev.starling.internal.srp.timing.SrpTiming;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class CatchUpScheduler {
     /** The number of packets that counts as many, both for a neighbour's lead and for a run of pushed packets. */
     private static final int MANY_PACKETS = 32;
-
-    /** The timeout for a source's first packets. The next constant is the timeout for each further packet. */
-    private static final long FIRST_NS = 1000 * MS;
-
-    private static final long NEXT_NS = 300 * MS;
-
-    /** The minimum time after selecting a source before another may be selected. */
-    private static final long ANOTHER_NS = 4000 * MS;
 
     /**
      * While packets are flowing, one in this many neighbours with a similar cache size is still compared with, because
@@ -44,7 +35,7 @@ public final class CatchUpScheduler {
 
     /** Records that a pushed packet was new. */
     public void gained(long nowNs) {
-        inRow = hasGainedSince(nowNs - NEXT_NS) ? Math.min(inRow + 1, MANY_PACKETS) : 1;
+        inRow = hasGainedSince(nowNs - SrpTiming.PUSH_GAP_NS) ? Math.min(inRow + 1, MANY_PACKETS) : 1;
         gainedNs = nowNs;
     }
 
@@ -65,11 +56,11 @@ public final class CatchUpScheduler {
             return true;
         }
         if (flowing) {
-            boolean due = drawn && drawnNs <= nowNs - ANOTHER_NS;
+            boolean due = drawn && drawnNs <= nowNs - SrpTiming.SOURCE_INTERVAL_NS;
             drawnNs = due ? nowNs : drawnNs;
             return due;
         }
-        if (takenNs <= nowNs - ANOTHER_NS) {
+        if (takenNs <= nowNs - SrpTiming.SOURCE_INTERVAL_NS) {
             drawnNs = source == null ? nowNs : drawnNs;
             source = peerId;
             takenNs = nowNs;
@@ -83,10 +74,12 @@ public final class CatchUpScheduler {
 
     /** Returns the time from which no neighbour is deferred, unless more packets arrive. */
     public long freeNs() {
-        return inRow == MANY_PACKETS && gainedNs > takenNs ? flowEndNs() : Math.max(0, takenNs + FIRST_NS);
+        return inRow == MANY_PACKETS && gainedNs > takenNs
+                ? flowEndNs()
+                : Math.max(0, takenNs + SrpTiming.SOURCE_TIMEOUT_NS);
     }
 
     private long flowEndNs() {
-        return inRow == MANY_PACKETS ? gainedNs + NEXT_NS : Long.MIN_VALUE;
+        return inRow == MANY_PACKETS ? gainedNs + SrpTiming.PUSH_GAP_NS : Long.MIN_VALUE;
     }
 }
