@@ -8,6 +8,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.tunnel.DeclaredTunnels;
 import dev.starling.internal.store.disk.StagedFile;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
 import dev.starling.peer.PeerException;
@@ -126,7 +127,7 @@ final class ConfigurationAudit {
         // A pipe can be read only once.
         if (option.getValue() instanceof Path file && !StagedFile.isPipeOrDevice(file)) {
             if (option.longestName().equals("--key")) {
-                shell.worlds().keys().read(file, false);
+                KeyFile.read(file, false);
             } else if (option.longestName().endsWith("-secret-file")) {
                 SecretFile.read(file, command);
             } else if (option.longestName().equals("--trust") && !Files.isReadable(file)) {

@@ -1,8 +1,8 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.NativeCrypto;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.cli.terminal.StandardStreams;
@@ -49,8 +49,9 @@ public final class Starling {
         if (Boolean.getBoolean("starling.bulk")) {
             CipherWarmUp.begin();
         }
-        RealEnvironment worlds =
-                Boolean.getBoolean("starling.connects") ? RealEnvironment.withPreloading() : new RealEnvironment();
+        CommandEnvironment worlds = Boolean.getBoolean("starling.connects")
+                ? CommandEnvironment.withPreloading()
+                : new CommandEnvironment();
         Map<String, String> environment = Variables.ofProcess();
         Optional<String> undecodable = undecodableInput(args, environment);
         if (undecodable.isPresent()) {
@@ -66,7 +67,7 @@ public final class Starling {
         }
         // The training follows the setup of the standard streams, so that their classes are cached too.
         if (args.length == 1 && args[0].equals("--train")) {
-            Training.run(worlds);
+            Training.run();
             System.exit(ExitCode.DONE);
         }
         if (args.length == 2 && args[0].equals("--man-pages")) {
@@ -80,7 +81,7 @@ public final class Starling {
         }
     }
 
-    private static Shell shell(Map<String, String> environment, RealEnvironment worlds) {
+    private static Shell shell(Map<String, String> environment, CommandEnvironment worlds) {
         String logFile = environment.getOrDefault(ServiceLog.VARIABLE, "");
         if (!logFile.isEmpty()) {
             ServiceLog log = new ServiceLog(Path.of(logFile));

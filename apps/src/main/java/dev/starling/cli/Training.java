@@ -2,21 +2,16 @@ package dev.starling.cli;
 
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.WebServer;
-import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.KeyFormat;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.host.EchoingHost;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.World;
 import dev.starling.reach.Ticket;
-import dev.starling.transfer.Mailboxes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,12 +25,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -75,18 +68,16 @@ final class Training {
 
     private final BlockingQueue<StopSignal> stops = new LinkedBlockingQueue<>();
 
-    private final RealEnvironment real;
     /** Already triggered, so that any signal counts as the second one and ends the process. */
     private final StopSignal alreadyStopped = new StopSignal();
 
-    private Training(RealEnvironment real) {
-        this.real = real;
+    private Training() {
         alreadyStopped.with(ExitCode.FAILED);
     }
 
     /** Runs the workload that {@code -Dstarling.train} names. There is one for each of the launcher's AOT caches. */
-    static void run(RealEnvironment worlds) {
-        Training training = new Training(worlds);
+    static void run() {
+        Training training = new Training();
         String part = System.getProperty("starling.train", "");
         try {
             training.configuration();
@@ -137,12 +128,11 @@ final class Training {
                 .toString();
         try (EchoingHost _ = new EchoingHost(UserFolders.required(profile))) {
             Files.writeString(folder.resolve("config.toml"), "bootstrap = [\"127.0.0.1:1\"]\n");
-            real.keys()
-                    .write(folder.resolve("identity.key"), Identity.generate(new SecureRandom()), KeyFormat.PEM, false);
+            KeyFile.write(folder.resolve("identity.key"), Identity.generate(new SecureRandom()), KeyFormat.PEM, false);
             for (String line : List.of("contacts add desktop " + ticket, "forward desktop ssh --stdio")) {
                 OutputStream out = OutputStream.nullOutputStream();
                 InputStream in = new ByteArrayInputStream(new byte[1]);
-                new CommandDispatcher(new Shell(in, out, out, profile, false, false, new StoppableWorlds()))
+                new CommandDispatcher(new Shell(in, out, out, profile, false, false, new TrainingEnvironment()))
                         .run(List.of(line.split(" ")));
             }
         } catch (PeerException noSocket) {
@@ -201,7 +191,13 @@ final class Training {
                 OutputStream out = OutputStream.nullOutputStream();
                 Map<String, String> profile = Map.of(UserFolders.HOME_VARIABLE, home.toString());
                 new CommandDispatcher(new Shell(
-                                InputStream.nullInputStream(), out, out, profile, false, false, new StoppableWorlds()))
+                                InputStream.nullInputStream(),
+                                out,
+                                out,
+                                profile,
+                                false,
+                                false,
+                                new TrainingEnvironment()))
                         .run(List.of("ping", address, "-n", "1", "--json"));
             } finally {
                 remove(home);
@@ -279,7 +275,7 @@ final class Training {
         try {
             Files.write(sample, new byte[SAMPLE_BYTES]);
             // Loads the classes that listening needs.
-            real.ownAddresses();
+            new TrainingEnvironment().ownAddresses();
             awaitOutput(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR);
             ByteArrayOutputStream seed = background(
                     threads,
@@ -429,49 +425,24 @@ final class Training {
 
     private Shell shell(String input, OutputStream out) {
         InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-        return new Shell(in, out, out, Map.of(), false, false, new StoppableWorlds());
+        return new Shell(in, out, out, Map.of(), false, false, new TrainingEnvironment());
     }
 
-    /** Delegates to the real environment, and collects the commands' stop signals so that training can end them. */
-    private final class StoppableWorlds implements CommandEnvironment {
+    /** Collects the commands' stop signals so that training can end them, and keeps them off the terminal. */
+    private final class TrainingEnvironment extends CommandEnvironment {
         @Override
-        public World open(Consumer<String> problems) {
-            return real.open(problems);
+        public boolean isInteractive() {
+            return false;
         }
 
         @Override
-        public State state(Path folder, Consumer<String> warnings) {
-            return real.state(folder, warnings);
-        }
-
-        @Override
-        public Optional<IpAddress> lookUp(String host) {
-            return real.lookUp(host);
-        }
-
-        @Override
-        public List<IpAddress> ownAddresses() {
-            return real.ownAddresses();
-        }
-
-        @Override
-        public FileAccess files() {
-            return real.files();
-        }
-
-        @Override
-        public WebServer startServer(Mailboxes mailboxes, String host, int port) {
-            return real.startServer(mailboxes, host, port);
-        }
-
-        @Override
-        public Keys keys() {
-            return real.keys();
+        public String ownName() {
+            return "";
         }
 
         @Override
         public void signalsTo(StopSignal stop) {
-            real.signalsTo(alreadyStopped);
+            super.signalsTo(alreadyStopped);
             stops.add(stop);
         }
     }

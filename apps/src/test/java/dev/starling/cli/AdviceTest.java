@@ -3,7 +3,7 @@ package dev.starling.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.ProgramTexts.Method;
-import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.tunnel.DeclaredTunnels;
@@ -63,7 +63,7 @@ class AdviceTest {
                     Map.of(),
                     false,
                     false,
-                    new RealEnvironment()))
+                    new CommandEnvironment()))
             .getCommandSpec();
 
     AdviceTest() throws IOException {}

@@ -2,36 +2,27 @@ package dev.starling.cli;
 
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
-import dev.starling.cli.frame.FilePageServer;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TlsFiles;
-import dev.starling.cli.frame.WebServer;
+import dev.starling.cli.terminal.OutputKind;
 import dev.starling.core.IpAddress;
-import dev.starling.documents.BrowserRooms;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.World;
 import dev.starling.testing.Eventually;
-import dev.starling.transfer.Mailboxes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The program within this process: what a launcher would give it, and what it answers. */
 public final class Cli {
@@ -241,79 +232,31 @@ public final class Cli {
 
     private Shell shell() {
         return new Shell(in, stdout, err, environment, terminal, terminal, new CommandEnvironment() {
-            private final RealEnvironment real = new RealEnvironment();
-
-            @Override
-            public World open(Consumer<String> problems) {
-                return world.orElseGet(() -> withLocalDns(real.open(problems)));
-            }
-
             @Override
             public World open(Consumer<String> toTell, Runnable toEnd, TlsFiles files) {
                 failed = toTell;
                 broken = toEnd;
-                return world.orElseGet(() -> withLocalDns(real.open(toTell, toEnd, files)));
-            }
-
-            @Override
-            public void logProblems(World opened, BiConsumer<System.Logger.Level, String> listener) {
-                real.logProblems(opened, listener);
-            }
-
-            @Override
-            public WebServer startServer(Mailboxes mailboxes, String host, int port) {
-                return real.startServer(mailboxes, host, port);
-            }
-
-            @Override
-            public FilePageServer startFilePage(FilePageServer.Settings plan) {
-                return real.startFilePage(plan);
-            }
-
-            @Override
-            public FileAccess files() {
-                return real.files();
-            }
-
-            @Override
-            public State state(Path folder, Consumer<String> warnings) {
-                return real.state(folder, warnings);
-            }
-
-            @Override
-            public Optional<IpAddress> lookUp(String host) {
-                return real.lookUp(host);
+                return world.orElseGet(() -> withLocalDns(super.open(toTell, toEnd, files)));
             }
 
             @Override
             public List<IpAddress> ownAddresses() {
-                return addresses.orElseGet(real::ownAddresses);
+                return addresses.orElseGet(super::ownAddresses);
             }
 
             @Override
-            public Map<String, byte[]> staticRoomPage() {
-                return real.staticRoomPage();
+            public String ownName() {
+                return "";
             }
 
             @Override
-            public WebServer startServer(BrowserRooms rooms, WebServer.Settings plan) {
-                return real.startServer(rooms, plan);
+            public OutputKind outputKind() {
+                return OutputKind.STREAM;
             }
 
             @Override
-            public Keys keys() {
-                return real.keys();
-            }
-
-            @Override
-            public StatusRegistration serveStatus(
-                    Map<String, String> variables, @Nullable Path state, Supplier<String> status) {
-                return real.serveStatus(variables, state, status);
-            }
-
-            @Override
-            public Statuses running(Map<String, String> variables, @Nullable Path state, Duration timeout) {
-                return real.running(variables, state, timeout);
+            public boolean hangupTo(Runnable reload) {
+                return false;
             }
 
             @Override

@@ -1,7 +1,7 @@
 package dev.starling.cli;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -41,7 +41,7 @@ final class CommandReference {
                 Map.of(),
                 false,
                 false,
-                new RealEnvironment());
+                new CommandEnvironment());
         return new CommandReference(CommandModel.tree(shell).getCommandSpec()).write();
     }
 

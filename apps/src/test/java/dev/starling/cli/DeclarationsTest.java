@@ -7,7 +7,7 @@ import static dev.starling.cli.profile.OptionTrait.RESTRICTS_ACCESS;
 import static dev.starling.cli.profile.OptionTrait.RESTRICTS_INBOX;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.profile.ProfileUse;
@@ -45,7 +45,7 @@ class DeclarationsTest {
             Map.of(),
             false,
             false,
-            new RealEnvironment()));
+            new CommandEnvironment()));
 
     private static Stream<OptionSpec> options(CommandLine command) {
         return commands(command).flatMap(one -> one.options().stream());

@@ -3,9 +3,9 @@ package dev.starling.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli.Result;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class EveryCommandTest {
                 java.util.Map.of(),
                 false,
                 false,
-                new RealEnvironment());
+                new CommandEnvironment());
         Commands.Entry entry = Objects.requireNonNull(CommandTable.COMMANDS.find(command));
         return CommandModel.withSubcommands("starling " + command, entry.make().apply(shell), shell);
     }

@@ -3,7 +3,7 @@ package dev.starling.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.File;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class HostJarsTest {
                     Map.of(),
                     false,
                     false,
-                    new RealEnvironment()));
+                    new CommandEnvironment()));
             return List.copyOf(program.getSubcommands().keySet());
         }
     }

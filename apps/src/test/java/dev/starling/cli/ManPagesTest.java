@@ -2,7 +2,7 @@ package dev.starling.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +18,7 @@ class ManPagesTest {
             Map.of(),
             false,
             false,
-            new RealEnvironment());
+            new CommandEnvironment());
 
     private final Map<String, String> pages = ManPages.all(SHELL);
 

@@ -7,16 +7,21 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code starling status} and a host that runs beside it. */
@@ -53,7 +58,7 @@ class StatusCommandTest {
     @Test
     @Tag("system")
     void what_a_killed_process_left_is_taken_away() throws Exception {
-        Path left = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.sock");
+        Path left = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.control");
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(left))
                 .close();
@@ -79,7 +84,7 @@ class StatusCommandTest {
     @Test
     @Tag("system")
     void a_process_that_hangs_is_reported_and_keeps_its_socket() throws Exception {
-        Path socket = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.sock");
+        Path socket = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.control");
         try (ServerSocketChannel hanging = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             hanging.bind(UnixDomainSocketAddress.of(socket), 1);
             // The later calls find the backlog full.
@@ -90,5 +95,57 @@ class StatusCommandTest {
             }
             assertThat(socket).exists();
         }
+    }
+
+    private Cli inProfile(String name) {
+        return new Cli()
+                .variables(Map.of(
+                        "XDG_RUNTIME_DIR",
+                        folder.toString(),
+                        "STARLING_HOME",
+                        folder.resolve(name).toString()));
+    }
+
+    private List<Path> sockets() throws IOException {
+        try (Stream<Path> all = Files.find(folder, 4, (_, attributes) -> attributes.isOther())) {
+            return all.toList();
+        }
+    }
+
+    @Test
+    @Tag("system")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void a_host_with_a_state_folder_has_one_private_socket_and_is_found_without_that_folder() throws Exception {
+        Running host = cli().start("host", "--state", folder.resolve("state").toString(), "--json");
+        Object id = Json.object(host.firstLine()).get("peerId");
+
+        assertThat(sockets()).singleElement().satisfies(socket -> {
+            assertThat(socket).startsWith(folder.resolve("state"));
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket)))
+                    .isEqualTo("rw-------");
+        });
+        assertThat(Json.object(cli().call("status", "--json").out())).containsEntry("peerId", id);
+        host.stop();
+        assertThat(sockets()).isEmpty();
+        assertThat(folder.resolve("starling/run")).isEmptyDirectory();
+    }
+
+    @Test
+    @Tag("system")
+    void another_profile_sees_a_host_through_its_only_socket_but_not_its_tunnels() throws Exception {
+        assertThat(inProfile("ann").call("init").exitCode()).isZero();
+        Running expose = inProfile("ann").start("expose", "7", "--name", "echo", "--public", "--json");
+        expose.firstLine();
+
+        assertThat(sockets())
+                .singleElement()
+                .satisfies(socket -> assertThat(socket).startsWith(folder.resolve("ann")));
+        assertThat(inProfile("ann").call("status", "--json").lines())
+                .map(line -> Json.object(line).get("event"))
+                .containsExactly("status", "tunnel");
+        assertThat(inProfile("ben").call("status", "--json").lines())
+                .map(line -> Json.object(line).get("event"))
+                .containsExactly("status");
+        expose.stop();
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ColorMode;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TextStyle;
@@ -51,7 +51,8 @@ class HostEventPrinterTest {
     private final StopSignal stop = new StopSignal();
 
     private HostEventPrinter events(OutputStream to, boolean json) {
-        Shell shell = new Shell(InputStream.nullInputStream(), to, err, Map.of(), false, false, new RealEnvironment());
+        Shell shell =
+                new Shell(InputStream.nullInputStream(), to, err, Map.of(), false, false, new CommandEnvironment());
         return new HostEventPrinter(new Console(shell, "starling host", json, ColorMode.AUTO, Set.of()));
     }
 

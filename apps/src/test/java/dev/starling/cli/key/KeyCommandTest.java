@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.core.Bytes;
+import dev.starling.net.StateFolder;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -207,7 +206,7 @@ class KeyCommandTest {
                 "identity",
                 "--out",
                 state.resolve("identity").toString());
-        try (CommandEnvironment.State opened = new RealEnvironment().state(state, warning -> {})) {
+        try (StateFolder opened = StateFolder.open(state, warning -> {})) {
             assertThat(opened.identity().peerId()).hasToString(PEER_ID);
         }
     }

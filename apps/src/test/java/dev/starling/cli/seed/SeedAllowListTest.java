@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
@@ -48,8 +48,8 @@ class SeedAllowListTest {
 
     private SeedCommand command() {
         OutputStream none = OutputStream.nullOutputStream();
-        return new SeedCommand(
-                new Shell(InputStream.nullInputStream(), none, none, environment, false, false, new RealEnvironment()));
+        return new SeedCommand(new Shell(
+                InputStream.nullInputStream(), none, none, environment, false, false, new CommandEnvironment()));
     }
 
     @Test

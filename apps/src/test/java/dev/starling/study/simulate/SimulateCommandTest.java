@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Commands;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,7 +33,7 @@ class SimulateCommandTest {
             Map.of(),
             false,
             false,
-            new RealEnvironment());
+            new CommandEnvironment());
 
     private static final SimulateCommand SIMULATE = new SimulateCommand(SHELL);
 

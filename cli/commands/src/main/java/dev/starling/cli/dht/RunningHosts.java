@@ -3,6 +3,7 @@ package dev.starling.cli.dht;
 import dev.starling.cli.frame.Shell;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.node.host.RunningPeers;
 import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,7 +17,8 @@ final class RunningHosts {
     /** Returns the addresses of the running host with this peer id, or an empty list. */
     static List<Multiaddr> addresses(Shell shell, PeerId peer) {
         JsonMapper json = new JsonMapper();
-        return shell.worlds().running(shell.environment(), null, TIMEOUT).answers().stream()
+        return RunningPeers.query(shell.environment(), null, TIMEOUT).stream()
+                .flatMap(response -> response.lines().stream())
                 .map(json::readTree)
                 .filter(host -> host.path("peerId").asString().equals(peer.toString()))
                 .flatMap(host -> host.path("addrs").valueStream())

@@ -17,7 +17,7 @@ public record BuildInfo(String version, String commit) {
 
     /** Returns the running build. */
     public static BuildInfo load() {
-        return RealEnvironment.buildInfo();
+        return CommandEnvironment.buildInfo();
     }
 
     /** Returns the version with the commit. */

@@ -1,6 +1,7 @@
 package dev.starling.cli.frame;
 
 import dev.starling.core.IpAddress;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 
@@ -23,5 +24,11 @@ public final class PageHost {
                         .thenComparing(address -> !IpAddress.parse(address).isPrivate()))
                 .toList();
         return own.isEmpty() ? List.of("127.0.0.1") : own;
+    }
+
+    /** Returns the error for a page whose address cannot be bound. */
+    public static CommandFailed cannotListen(String host, int port, IOException cause) {
+        return new CommandFailed("cannot listen on " + host + ", port " + port + ": " + cause.getMessage()
+                + "; choose another with --port, or --port 0 for any free port");
     }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param environment the environment variables
  * @param outIsTerminal whether stdout is a terminal
  * @param errIsTerminal whether stderr is a terminal
- * @param worlds the access to network, files and signals
+ * @param worlds the access to the network, the terminal and signals
  * @param statusLine the progress line, which each write to the terminal erases
  */
 public record Shell(
@@ -70,5 +70,12 @@ public record Shell(
         } catch (InvalidPathException e) {
             throw new CommandFailed("\"" + text + "\" is not a valid path: " + e.getReason());
         }
+    }
+
+    /** Installs the handlers of the termination signals, and returns their receiver. */
+    public StopSignal handleSignals() {
+        StopSignal stop = new StopSignal();
+        worlds.signalsTo(stop);
+        return stop;
     }
 }

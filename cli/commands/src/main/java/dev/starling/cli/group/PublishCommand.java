@@ -8,11 +8,10 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Admission;
-import dev.starling.cli.session.PeerSession;
+import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
-import dev.starling.core.Endpoint;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.peer.GroupKeys;
 import dev.starling.peer.PeerException;
@@ -142,15 +141,11 @@ public final class PublishCommand extends CliCommand {
         if (selected.admission().source() == Admission.Source.NEW) {
             console.note("this is a new private group; others can join with  " + selected.invitation(network));
         }
-        Endpoint listen = PeerSession.listen(network, shell().worlds());
+
         // A publisher reads nothing, so it does not fetch the group's history.
         UnaryOperator<SrpConfig> withoutHistory = srp -> srp.repair(srp.repair().none());
-        try (PeerSession session = PeerSession.open(
-                shell(),
-                console,
-                network,
-                listen,
-                o -> o.clusterId(keys.clusterId()).srp(withoutHistory))) {
+        try (HostSession session = network.openMember(
+                shell(), console, o -> o.clusterId(keys.clusterId()).srp(withoutHistory))) {
             publish(session, console, keys, options, message);
             return ExitCode.DONE;
         }
@@ -170,7 +165,7 @@ public final class PublishCommand extends CliCommand {
         return options.ttl(ttl);
     }
 
-    private void publish(PeerSession session, Console console, GroupKeys keys, PublishOptions options, byte[] message) {
+    private void publish(HostSession session, Console console, GroupKeys keys, PublishOptions options, byte[] message) {
         Duration until = session.world().elapsed().plus(timeout);
         var cluster = session.peer().joinGroup(keys);
         if (session.await(session.peer().natDetection(), until).isEmpty()) {
@@ -202,9 +197,9 @@ public final class PublishCommand extends CliCommand {
     }
 
     /** Returns false if the time is over, or if the message has expired without a holder. */
-    private boolean awaitHolders(PeerSession session, Publication publication, Duration until) {
+    private boolean awaitHolders(HostSession session, Publication publication, Duration until) {
         try {
-            return session.await(time -> publication.awaitHolders(holders, time), until);
+            return session.await("holders", () -> publication.awaitHolders(holders, session.timeUntil(until)));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
                 throw e;
@@ -213,17 +208,13 @@ public final class PublishCommand extends CliCommand {
         }
     }
 
-    private static int members(PeerSession session, Publication publication, Duration until) {
+    private static int members(HostSession session, Publication publication, Duration until) {
         Duration wait = session.world().elapsed().plus(MEMBERS_WAIT);
-        session.await(
-                time -> {
-                    if (publication.members() > 0) {
-                        return true;
-                    }
-                    session.world().sleep(time.compareTo(POLL_INTERVAL) < 0 ? time : POLL_INTERVAL);
-                    return false;
-                },
-                wait.compareTo(until) < 0 ? wait : until);
+        Duration deadline = wait.compareTo(until) < 0 ? wait : until;
+        while (publication.members() == 0 && session.timeUntil(deadline).isPositive()) {
+            session.stop().within(POLL_INTERVAL);
+            session.stop().check();
+        }
         return publication.members();
     }
 

@@ -9,7 +9,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.session.PeerSession;
+import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.GroupKeys;
@@ -109,9 +109,8 @@ public final class SubscribeCommand extends CliCommand {
         checkValues();
         GroupOptions.Group selected = group.resolve(this, console, network.state);
         GroupKeys keys = selected.keys();
-        Endpoint listen = PeerSession.listen(network, shell().worlds());
-        try (PeerSession session =
-                PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {
+
+        try (HostSession session = network.openMember(shell(), console, o -> o.clusterId(keys.clusterId()))) {
             // Subscribe before the peer is ready so that no message is missed, but print only once it is ready.
             Pending<Subscription> open = session.world().pending();
             PeerGroup cluster = session.peer().joinGroup(keys);
@@ -130,7 +129,8 @@ public final class SubscribeCommand extends CliCommand {
             announce(reachability, selected.invitation(network), console);
             open.complete(subscription);
             try {
-                session.sleepUntil(until);
+                session.stop().within(session.timeUntil(until));
+                session.stop().check();
             } catch (StopSignal.Stopped stopped) {
                 // A withheld message no longer counts once it has arrived.
                 throw reachedGap.get() && subscription.dropped() > 0 ? lost(subscription) : stopped;
@@ -139,7 +139,7 @@ public final class SubscribeCommand extends CliCommand {
         }
     }
 
-    private Peer.Reachability awaitReady(PeerSession session, Console console, Duration until) {
+    private Peer.Reachability awaitReady(HostSession session, Console console, Duration until) {
         Duration warningTime = session.world().elapsed().plus(SLOW);
         Pending<Peer.Reachability> ready = session.peer().natDetection();
         Optional<Peer.Reachability> value =
@@ -169,7 +169,7 @@ public final class SubscribeCommand extends CliCommand {
         }
     }
 
-    private Consumer<Message> printer(PeerSession session, Console console, Pending<Subscription> open) {
+    private Consumer<Message> printer(HostSession session, Console console, Pending<Subscription> open) {
         StopSignal stop = session.stop();
         long most = count == null ? Long.MAX_VALUE : count;
         return new Consumer<>() {

@@ -3,18 +3,15 @@ package dev.starling.cli.host;
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.ProfileShare;
 import dev.starling.cli.session.RouterOptions;
 import dev.starling.cli.session.WebRtcSettings;
@@ -180,10 +177,11 @@ public final class HostCommand extends CliCommand {
                 || bootstrap.addresses().stream().anyMatch(address -> !isLoopback(address));
         boolean onlyLoopback = listen.isEmpty() ? !everywhere : listen.stream().allMatch(HostCommand::isLoopback);
         checkOptions(console);
-        TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
+        HostSession.Builder server =
+                new HostSession.Builder(shell(), console, settings).server().certificate(certificate, certificateKey);
         HostEventPrinter events = new HostEventPrinter(console);
         Consumer<PeerOptions> browsers = webRtc.resolve(this, privateNetwork);
-        try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
+        try (HostSession session = server.open(o -> {
                     listen.forEach(address -> o.listen(address.toString()));
                     if (listen.isEmpty()) {
                         DualStack.listenOnTcpAndQuic(
@@ -213,16 +211,10 @@ public final class HostCommand extends CliCommand {
                             + " relays nor the DHT; for an identity of its own, add --state DIR"),
                     () -> dht.join(peer, privateNetwork || onlyLoopback));
             topics.forEach(name -> Gossip.on(peer).topic(name));
-            PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
-            CommandEnvironment.StatusRegistration answering =
-                    shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
-            try {
-                printListening(peer, console);
-                events.start(session.stop());
-                session.serve(drain);
-            } finally {
-                answering.close();
-            }
+            session.showStatus("host");
+            printListening(peer, console);
+            events.start(session.stop());
+            session.serve(drain);
             return ExitCode.DONE;
         }
     }

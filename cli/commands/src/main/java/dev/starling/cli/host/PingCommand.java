@@ -115,8 +115,7 @@ public final class PingCommand extends CliCommand {
     }
 
     private int runThrough(ControlClient up, NamedPeer peer, Console console) {
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         try (up) {
             Ticket contact = peer.ticket().orElseGet(() -> Ticket.parse(peer.label()));
             return measure(new SharedPingPath(up, contact, settings, stop, console), stop, console);

@@ -1,6 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
@@ -9,6 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.KeyFormat;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
@@ -35,9 +35,8 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
             throw new CommandFailed("this machine has a fleet key, but is in no fleet; " + restoreAdvice(file));
         }
         Membership fleet = activeIn(state);
-        Optional<Identity> key = Optional.of(file.keyPath())
-                .filter(ProfileFiles::mayExist)
-                .map(path -> shell.worlds().keys().read(path, false));
+        Optional<Identity> key =
+                Optional.of(file.keyPath()).filter(ProfileFiles::mayExist).map(path -> KeyFile.read(path, false));
         if (key.filter(found -> found.publicKey().equals(fleet.fleet())).isEmpty()) {
             String holders = state.others().stream()
                     .filter(Member::heldKey)
@@ -109,15 +108,15 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
 
     /** Writes a key. A different one that is in its place moves to a file whose name begins with the prefix. */
     static void install(Shell shell, Path path, String prefix, Identity key, Console console) {
-        CommandEnvironment.Keys keys = shell.worlds().keys();
+
         boolean exists = ProfileFiles.mayExist(path);
-        Identity earlier = exists ? keys.read(path, true) : key;
+        Identity earlier = exists ? KeyFile.read(path, true) : key;
         if (!earlier.peerId().equals(key.peerId())) {
             Path copy = path.resolveSibling(prefix + "-" + earlier.peerId() + ".key");
-            keys.write(copy, earlier, KeyFormat.IDENTITY, /* replace= */ true);
+            KeyFile.write(copy, earlier, KeyFormat.IDENTITY, /* replace= */ true);
             console.note("the key of the earlier " + prefix + " is now " + copy);
         }
-        keys.write(path, key, KeyFormat.IDENTITY, /* replace= */ exists);
+        KeyFile.write(path, key, KeyFormat.IDENTITY, /* replace= */ exists);
     }
 
     /** Stores a change, and names the resulting members in the key's file. */

@@ -2,12 +2,12 @@ package dev.starling.cli.identity;
 
 import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.BootstrapOption;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.terminal.QrCodeRenderer;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.reach.Ticket;
@@ -77,7 +77,7 @@ public final class IdCommand extends CliCommand {
     @Override
     public void checkValues() {
         if (key != null && state != null) {
-            throw usage(CommandEnvironment.ONE_IDENTITY);
+            throw usage(HostSettings.ONE_IDENTITY);
         }
     }
 

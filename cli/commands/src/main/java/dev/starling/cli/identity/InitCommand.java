@@ -22,6 +22,7 @@ import dev.starling.internal.core.crypto.KeyFormat;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.store.disk.StagedFile;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.TomlFile;
@@ -213,7 +214,7 @@ public final class InitCommand extends CliCommand {
             folders.whileLocked("identity", () -> {
                 boolean empty = isEmptyFile(key);
                 if (empty || !ProfileFiles.mayExist(key)) {
-                    shell().worlds().keys().write(key, fresh, KeyFormat.IDENTITY, /* replace= */ empty);
+                    KeyFile.write(key, fresh, KeyFormat.IDENTITY, /* replace= */ empty);
                 }
                 if (empty) {
                     console.note(
@@ -222,7 +223,7 @@ public final class InitCommand extends CliCommand {
                 }
             });
         }
-        return ProfileIdentity.read(shell(), folders);
+        return ProfileIdentity.read(folders);
     }
 
     /** Earlier releases leave an empty key file if they are killed. */

@@ -12,6 +12,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.LockoutGuard;
 import dev.starling.cli.session.ProfileIdentity;
 import dev.starling.identity.Identity;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.fleet.Enrollment;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
@@ -182,7 +183,7 @@ final class JoinFleetCommand extends CliCommand {
     private Backup readBackup(Path keyFile) {
         String wanted = ContactsCommand.name(name, this);
         // A USB stick has no permissions.
-        Identity key = shell().worlds().keys().read(keyFile, /* evenIfLoose= */ true);
+        Identity key = KeyFile.read(keyFile, /* evenIfLoose= */ true);
         return new Backup(key, wanted, machines(keyFile));
     }
 

@@ -8,6 +8,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.netcheck.AddressScope;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
@@ -33,7 +34,7 @@ final class OwnTicket {
      */
     static Ticket of(Shell shell, @Nullable Path key, List<Multiaddr> bootstrap, List<Multiaddr> announced) {
         Identity identity = key != null
-                ? shell.worlds().keys().read(key, false)
+                ? KeyFile.read(key, false)
                 : ProfileIdentity.stored(shell)
                         .orElseThrow(() ->
                                 new CommandFailed("this user has no identity yet; create one with 'starling init'"));

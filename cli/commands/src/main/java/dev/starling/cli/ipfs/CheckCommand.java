@@ -102,8 +102,7 @@ final class CheckCommand extends CliCommand {
     }
 
     private List<StepResult> runSteps(Console console) {
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         PublicNetworkCheck.Target target = new PublicNetworkCheck.Target(
                 network.bootstrap(),
                 network.network(),

@@ -3,7 +3,6 @@ package dev.starling.cli.ipfs;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -14,6 +13,7 @@ import dev.starling.internal.ipfs.disk.IpfsDisk;
 import dev.starling.ipfs.GetProgress;
 import dev.starling.ipfs.GetResult;
 import dev.starling.ipfs.IpfsPath;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Progress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,8 +32,8 @@ final class ContentDownload {
     private ContentDownload() {}
 
     /** Returns the path at which content is saved, and fails if something is there. */
-    static Path target(Shell shell, Destination destination, IpfsPath content) {
-        FileAccess.DownloadTarget place = destination.place(shell.worlds().files(), content.lastElement());
+    static Path target(Destination destination, IpfsPath content) {
+        DownloadFolder place = destination.place(content.lastElement());
         if (place.exists()) {
             throw new CommandFailed(place.target() + " exists, and is not replaced; choose another path with --output");
         }
@@ -55,8 +55,8 @@ final class ContentDownload {
             result = session.await(
                     () -> session.ipfs().get(content, IpfsDisk.destination(target), next -> status.progress = next));
         } catch (CommandFailed e) {
-            boolean resumable = status.progress.doneBytes() > 0
-                    && shell.worlds().files().downloadTarget(target).hasPartialDownload();
+            boolean resumable =
+                    status.progress.doneBytes() > 0 && DownloadFolder.at(target).hasPartialDownload();
             throw resumable ? new CommandFailed(e.getMessage() + ". The same command resumes the download") : e;
         } finally {
             status.ended = true;

@@ -48,7 +48,7 @@ public final class GetContentCommand extends FetchAction {
         IpfsPath path = content();
         checkValues();
         checkFetchOptions();
-        Path target = ContentDownload.target(shell(), Destination.of(shell(), output, this::usage), path);
+        Path target = ContentDownload.target(Destination.of(shell(), output, this::usage), path);
         if (output != null && !output.endsWith("/") && Files.isDirectory(shell().path(output))) {
             console.note(output + " is an existing folder, so its files stay as they are, and the content is saved as "
                     + target);

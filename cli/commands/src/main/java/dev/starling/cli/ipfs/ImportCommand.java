@@ -114,7 +114,7 @@ public final class ImportCommand extends IpfsAction {
             }
             int exitCode = ExitCode.DONE;
             for (Cid root : roots) {
-                Path target = ContentDownload.target(shell(), destination, IpfsPath.of(root));
+                Path target = ContentDownload.target(destination, IpfsPath.of(root));
                 exitCode =
                         Math.max(exitCode, ContentDownload.run(shell(), console, session, IpfsPath.of(root), target));
             }

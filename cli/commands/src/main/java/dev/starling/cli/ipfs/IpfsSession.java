@@ -6,11 +6,9 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
-import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
@@ -117,13 +115,9 @@ final class IpfsSession implements AutoCloseable {
     }
 
     private static IpfsSession open(CliCommand command, Console console, NetworkOptions network, boolean serves) {
-        HostSettings settings = network.settings;
-        HostSession host = HostSession.serving(
-                command.shell(),
-                console,
-                settings,
-                new TlsFiles(null, null, settings.trust),
-                options -> network.apply(options, serves, console));
+        HostSession host = new HostSession.Builder(command.shell(), console, network.settings)
+                .server()
+                .open(options -> network.apply(options, serves, console));
         return new IpfsSession(host, console, network);
     }
 

@@ -15,6 +15,7 @@ import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.crypto.KeyFormat;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.lines.LineInput;
+import dev.starling.internal.store.state.KeyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -192,10 +193,10 @@ public final class KeyCommand extends CliCommand {
             throw usage("missing argument FILE: specify a key file, or - for stdin");
         }
         if (!file.toString().equals("-")) {
-            return shell().worlds().keys().read(file, force);
+            return KeyFile.read(file, force);
         }
         try {
-            return shell().worlds().keys().decode(shell().in().readNBytes(LineInput.BYTES_MAX), "stdin");
+            return KeyFile.decode(shell().in().readNBytes(LineInput.BYTES_MAX), "stdin");
         } catch (IOException e) {
             throw new CommandFailed("cannot read stdin: " + FileProblems.text(e));
         }
@@ -207,7 +208,7 @@ public final class KeyCommand extends CliCommand {
             case PEM -> KeyFormat.PEM;
             case PROTOBUF -> raw ? KeyFormat.PROTOBUF_RAW : KeyFormat.PROTOBUF;
         };
-        shell().worlds().keys().write(target, identity, written, force);
+        KeyFile.write(target, identity, written, force);
     }
 
     private static void report(Console console, String event, Identity identity, @Nullable Path written) {

@@ -233,8 +233,7 @@ public final class NetcheckCommand extends CliCommand {
     }
 
     private NetcheckSession open(List<Endpoint> servers) {
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         return new NetcheckSession(
                 shell().worlds().open(problem -> stop.because(new CommandFailed(problem))), servers, stop::check);
     }

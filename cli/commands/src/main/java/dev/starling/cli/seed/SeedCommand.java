@@ -3,7 +3,6 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -15,8 +14,7 @@ import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.profile.OptionTrait;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DrainOptions;
-import dev.starling.cli.session.PeerSession;
-import dev.starling.cli.session.PeerStatusLine;
+import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -299,7 +297,7 @@ public final class SeedCommand extends CliCommand {
     private void serve(
             Console console, Plan plan, NodeLog log, SeedSupervisor supervisor, @Nullable SeedFolder folder) {
         AtomicReference<Seed> started = new AtomicReference<>();
-        try (PeerSession session = open(console, plan.listen, folder, (world, identity, common, stop) -> {
+        try (HostSession session = open(console, plan.listen, folder, (world, identity, common, stop) -> {
             shell().worlds().logProblems(world, (level, line) -> logProblem(console, log, level, line));
             Seed seed = Seed.start(world, new SeedConfiguration(options -> {
                 configure(options, plan, supervisor);
@@ -316,21 +314,17 @@ public final class SeedCommand extends CliCommand {
             RunningServices services = new RunningServices(seed);
             SeedBanner banner =
                     new SeedBanner(seed, turn.saveGeneratedUser(seed), plan.announced, supervisor.monitoring());
-            PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-            try (CommandEnvironment.StatusRegistration _ =
-                    shell().worlds().serveStatus(shell().environment(), network.state, status::text)) {
-                configurationFile()
-                        .ifPresent(file ->
-                                supervisor.reloadOnHangup(this, file, () -> reload(plan.fixedOptions), services));
-                supervisor.monitor(services);
-                announceStart(console, log, banner);
-                supervisor.run(services, session.stop());
-                if (session.stop().isSigterm()) {
-                    supervisor.drain(
-                            services, () -> drain.drain(session.stop(), console, List.of(session.world()::drain)));
-                }
-                session.stop().check();
+            session.showStatus("seed");
+            configurationFile()
+                    .ifPresent(
+                            file -> supervisor.reloadOnHangup(this, file, () -> reload(plan.fixedOptions), services));
+            supervisor.monitor(services);
+            announceStart(console, log, banner);
+            supervisor.run(services, session.stop());
+            if (session.stop().isSigterm()) {
+                supervisor.drain(services, () -> drain.drain(session.stop(), console, List.of(session.world()::drain)));
             }
+            session.stop().check();
         }
     }
 
@@ -381,10 +375,10 @@ public final class SeedCommand extends CliCommand {
         }
     }
 
-    private PeerSession open(
-            Console console, Endpoint listen, @Nullable SeedFolder folder, PeerSession.PeerFactory factory) {
+    private HostSession open(
+            Console console, Endpoint listen, @Nullable SeedFolder folder, HostSession.PeerFactory factory) {
         try {
-            return PeerSession.serving(shell(), console, network, folder, factory);
+            return network.openSeed(shell(), console, folder, factory);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.CANNOT_BIND
                     && AddressScope.of(listen.ip()) == AddressScope.INTERNET

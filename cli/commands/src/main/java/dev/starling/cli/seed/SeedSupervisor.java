@@ -4,17 +4,18 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.operations.RefusalLog;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.http.site.MonitoringServer;
 import dev.starling.node.monitoring.MonitoringEndpoints;
 import dev.starling.node.monitoring.Scrape;
 import dev.starling.node.monitoring.ServiceNotifier;
 import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ final class SeedSupervisor implements AutoCloseable {
     private final NodeLog log;
     private final ServiceNotifier notifier;
     private final MonitoringEndpoints endpoints;
-    private final Optional<WebServer> server;
+    private final Optional<MonitoringServer> server;
     private final Optional<Endpoint> monitoring;
 
     /** Starts the monitoring server if there is an address for it, so that it also answers while the seed starts. */
@@ -53,7 +54,7 @@ final class SeedSupervisor implements AutoCloseable {
         settings = new LiveSettings(initial, shell.environment(), text -> log.log(LogLevel.WARN, LOGGER, text));
         notifier = new ServiceNotifier(shell.environment(), message -> log.log(LogLevel.WARN, "systemd", message));
         endpoints = new MonitoringEndpoints(message -> log.log(LogLevel.ERROR, "metrics", message));
-        server = address.map(at -> shell.worlds().startMonitoring(at.ip().toString(), at.port(), endpoints));
+        server = address.map(this::startMonitoring);
         monitoring = server.map(open -> new Endpoint(address.orElseThrow().ip(), open.port()));
         monitoring
                 .filter(at -> !at.ip().isLoopback()
@@ -171,6 +172,15 @@ final class SeedSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        server.ifPresent(WebServer::close);
+        server.ifPresent(MonitoringServer::close);
+    }
+
+    private MonitoringServer startMonitoring(Endpoint at) {
+        try {
+            return MonitoringServer.open(at.ip().toString(), at.port(), endpoints);
+        } catch (IOException e) {
+            throw new CommandFailed("cannot serve metrics on " + at.ip() + ", port " + at.port() + ": " + e.getMessage()
+                    + "; give --metrics an address of this machine and a free port");
+        }
     }
 }

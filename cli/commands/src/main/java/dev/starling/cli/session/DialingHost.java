@@ -46,15 +46,18 @@ final class DialingHost implements AutoCloseable {
         settings.dials(bootstrap, targets.stream().map(NamedPeer::address).toList());
         // A state folder serves one process, so its identity needs no delegation.
         principal = indirect && settings.state() == null
-                ? settings.takeKey(command.shell().worlds()).or(() -> ProfileIdentity.stored(command.shell()))
+                ? settings.takeKey().or(() -> ProfileIdentity.stored(command.shell()))
                 : Optional.empty();
         if (principal.isPresent()) {
             settings.as(IdentityUse.NONE);
         }
-        session = HostSession.within(command.shell(), console, settings, stop, options -> {
-            network.applyListeners(options);
-            apply(options, indirect && !network.hasListenAddress());
-        });
+        session = new HostSession.Builder(command.shell(), console, settings)
+                .server()
+                .stoppedBy(stop)
+                .open(options -> {
+                    network.applyListeners(options);
+                    apply(options, indirect && !network.hasListenAddress());
+                });
         joinDht(session.peer());
     }
 

@@ -1,7 +1,6 @@
 package dev.starling.cli.session;
 
 import dev.starling.cli.address.NamedPeer;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
@@ -17,16 +16,23 @@ import dev.starling.internal.host.serving.Succession;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
+import dev.starling.internal.store.state.KeyFile;
+import dev.starling.net.StateFolder;
+import dev.starling.node.host.Registration;
+import dev.starling.node.host.RunningPeers;
 import dev.starling.node.profile.RememberedPeersFile;
+import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Connection;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.reach.Ticket;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,42 +41,102 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A command's libp2p host, with waits that Ctrl-C ends. Closing it shuts streams and connections down gracefully. */
+/**
+ * A command's peer with its world, identity and state folder, and with waits that Ctrl-C ends. Every command opens its peer through this
+ * class. Closing it shuts streams and connections down gracefully.
+ */
 public final class HostSession implements AutoCloseable {
     private final Shell shell;
     private final Console console;
     private final HostSettings settings;
     private final StopSignal stop;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CommandEnvironment.@Nullable State state;
+    private final @Nullable StateFolder state;
     private final @Nullable ProfileShare share;
     private final World world;
     private final Peer peer;
+    private final @Nullable RunningCommands claim;
+    private Registration status = () -> {};
     private Optional<NamedPeer> named = Optional.empty();
     private Optional<FleetCheck> fleetCheck = Optional.empty();
     private @Nullable DrainOptions drainOptions;
 
-    private HostSession(
-            Shell shell,
-            Console console,
-            HostSettings settings,
-            TlsFiles files,
-            boolean serves,
-            StopSignal stop,
-            Consumer<PeerOptions> more) {
-        this.shell = shell;
-        this.console = console;
-        this.settings = settings;
-        this.stop = stop;
-        state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
+    /** Opens the session's peer, given the options that connect it with its state folder and its profile. */
+    public interface PeerFactory {
+        Peer open(World world, Identity identity, Consumer<PeerOptions> common, StopSignal stop);
+    }
+
+    /** The choices of a command that {@link HostSession#open} does not suit. */
+    public static final class Builder {
+        private final Shell shell;
+        private final Console console;
+        private final HostSettings settings;
+        private TlsFiles files;
+        private boolean serves;
+        private @Nullable StopSignal stop;
+        private @Nullable RunningCommands claim;
+
+        public Builder(Shell shell, Console console, HostSettings settings) {
+            this.shell = shell;
+            this.console = console;
+            this.settings = settings;
+            files = new TlsFiles(null, null, settings.trust);
+        }
+
+        /** Makes the peer a long-running server. A failure with one client is logged and does not stop it. */
+        public Builder server() {
+            serves = true;
+            return this;
+        }
+
+        /** Sets the certificate of secure WebSocket listeners, and its key if that has a file of its own. */
+        public Builder certificate(@Nullable Path chain, @Nullable Path key) {
+            files = new TlsFiles(chain, key, settings.trust);
+            return this;
+        }
+
+        /** Uses the signal handlers that the command has already installed. */
+        Builder stoppedBy(StopSignal signal) {
+            stop = signal;
+            return this;
+        }
+
+        /** Hands over the right to the peer's identity, which the session gives up when it closes. */
+        Builder holding(@Nullable RunningCommands right) {
+            claim = right;
+            return this;
+        }
+
+        /** Opens a libp2p host with further options. */
+        public HostSession open(Consumer<PeerOptions> more) {
+            boolean hasStore = settings.state != null;
+            return openWith((world, identity, common, _) ->
+                    world.peer(identity, libp2pOptions(shell, console, settings, hasStore, common.andThen(more))));
+        }
+
+        HostSession openWith(PeerFactory factory) {
+            return new HostSession(this, factory);
+        }
+    }
+
+    /** Opens a libp2p host with further options, and installs the signal handlers. */
+    public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
+        return new Builder(shell, console, settings).open(more);
+    }
+
+    private HostSession(Builder plan, PeerFactory factory) {
+        shell = plan.shell;
+        console = plan.console;
+        settings = plan.settings;
+        claim = plan.claim;
+        stop = plan.stop == null ? shell.handleSignals() : plan.stop;
+        state = settings.state == null ? null : StateFolder.open(settings.state, console::note);
         share = settings.identity == null && settings.key == null && state == null
                 ? ProfileShare.acquire(shell, console, settings)
                 : null;
-        world = openWorld(shell, console, files, serves, stop, closing);
+        world = openWorld(plan.files, plan.serves);
         try {
-            peer = world.peer(
-                    identity(shell, settings, state, share, world),
-                    configure(shell, console, settings, state, share, more));
+            peer = factory.open(world, identity(), this::useStateAndProfile, stop);
             // Commands confirm their own deliveries, and Ctrl-C must not wait.
             InternalPeer.withoutLinger(peer);
             InternalPeer.of(peer).problems().redirectAlerts(console::note);
@@ -84,8 +150,7 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** A failed handler ends the command, unless it is a server. Failures during shutdown are only logged. */
-    private static World openWorld(
-            Shell shell, Console console, TlsFiles files, boolean serves, StopSignal stop, AtomicBoolean closing) {
+    private World openWorld(TlsFiles files, boolean serves) {
         // The file is read only for the first secure WebSocket, which a server may dial much later.
         if (serves && files.trusted() != null && !Files.isReadable(files.trusted())) {
             console.note("cannot read the trusted certificates in " + files.trusted()
@@ -98,41 +163,43 @@ public final class HostSession implements AutoCloseable {
                 stop.because(new CommandFailed(problem));
             }
         };
-        return shell.worlds().open(problems, () -> stop.because(PeerSession.broken()), files);
+        // The cause has already been logged.
+        Runnable broken = () -> stop.because(
+                new CommandFailed("the peer terminated unexpectedly, which is a bug in Starling; please restart it"));
+        return shell.worlds().open(problems, broken, files);
     }
 
-    private static Identity identity(
-            Shell shell,
-            HostSettings settings,
-            CommandEnvironment.@Nullable State state,
-            @Nullable ProfileShare share,
-            World world) {
+    private Identity identity() {
         if (settings.identity != null) {
             return settings.identity;
         }
-        return share == null ? shell.worlds().identity(settings.key, state, world) : share.identity();
+        if (settings.key != null) {
+            return KeyFile.read(settings.key, false);
+        }
+        if (state != null) {
+            return state.identity();
+        }
+        return share == null ? world.newIdentity() : share.identity();
     }
 
-    private static Consumer<PeerOptions> configure(
-            Shell shell,
-            Console console,
-            HostSettings settings,
-            CommandEnvironment.@Nullable State state,
-            @Nullable ProfileShare share,
-            Consumer<PeerOptions> more) {
+    private void useStateAndProfile(PeerOptions options) {
+        if (state != null) {
+            options.store(state.store());
+        }
+        if (share != null) {
+            share.configure(options);
+        }
+    }
+
+    private static Consumer<PeerOptions> libp2pOptions(
+            Shell shell, Console console, HostSettings settings, boolean hasStore, Consumer<PeerOptions> more) {
         return options -> {
             options.srp(false)
                     .listenByDefault(false)
                     .security(settings.security)
                     .onWrongBootstrap(console::note);
-            if (state != null) {
-                options.store(state.store());
-            }
-            if (share != null) {
-                share.configure(options);
-            }
             more.accept(options);
-            if (state == null) {
+            if (!hasStore) {
                 rememberPeers(shell, console, options);
             }
             WebRtcSupport.enableIfAddressed(shell.worlds(), options, settings.dialed());
@@ -160,42 +227,10 @@ public final class HostSession implements AutoCloseable {
         });
     }
 
-    /** Opens a host and installs the signal handlers. */
-    public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
-        return new HostSession(
-                shell,
-                console,
-                settings,
-                new TlsFiles(null, null, settings.trust),
-                /* serves= */ false,
-                signals(shell),
-                more);
-    }
-
-    /**
-     * Opens a host for a long-running server, with TLS files. A failure with one client is logged and does not stop it.
-     */
-    public static HostSession serving(
-            Shell shell, Console console, HostSettings settings, TlsFiles files, Consumer<PeerOptions> more) {
-        return new HostSession(shell, console, settings, files, /* serves= */ true, signals(shell), more);
-    }
-
-    /** Opens a host like {@link #serving}, for a command that has already installed the signal handlers. */
-    static HostSession within(
-            Shell shell, Console console, HostSettings settings, StopSignal stop, Consumer<PeerOptions> more) {
-        return new HostSession(
-                shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ true, stop, more);
-    }
-
-    private static StopSignal signals(Shell shell) {
-        StopSignal stop = new StopSignal();
-        shell.worlds().signalsTo(stop);
-        return stop;
-    }
-
     /** Opens a further peer in this session's world, without the state folder. */
     public Peer addPeer(Identity identity, Consumer<PeerOptions> more) {
-        return InternalPeer.withoutLinger(world.peer(identity, configure(shell, console, settings, null, null, more)));
+        return InternalPeer.withoutLinger(
+                world.peer(identity, libp2pOptions(shell, console, settings, /* hasStore= */ false, more)));
     }
 
     /**
@@ -320,6 +355,25 @@ public final class HostSession implements AutoCloseable {
         return StoppableCall.of(world, stop, name, blocking);
     }
 
+    /** Returns the time until a deadline on the clock of {@link World#elapsed}, or zero after it. */
+    public Duration timeUntil(Duration deadline) {
+        Duration left = deadline.minus(world.elapsed());
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    /** Waits like {@link #await(String, Supplier)} for a result, and returns empty after the deadline. */
+    public <T> Optional<T> await(Pending<T> pending, Duration deadline) {
+        return await("wait", () -> pending.await(timeUntil(deadline)));
+    }
+
+    /** Lets {@code starling status} describe the peer under this name, until the session closes. */
+    public void showStatus(String command) {
+        PeerStatusLine line = new PeerStatusLine(command, world, peer);
+        status = share == null
+                ? RunningPeers.serve(shell.environment(), settings.state, line::text)
+                : share.showStatus(shell.environment(), line::text);
+    }
+
     /** Makes SIGTERM drain this session when it closes. Any other end closes it at once. */
     public void drainOnSigterm(DrainOptions options) {
         drainOptions = options;
@@ -360,10 +414,12 @@ public final class HostSession implements AutoCloseable {
 
     @Override
     public void close() {
-        try (state;
+        try (claim;
+                state;
                 share) {
             beginClosing();
             drainIfRequested();
+            status.close();
             fleetCheck.ifPresent(check -> check.finish(stop));
             world.close();
         }

@@ -2,7 +2,6 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
@@ -13,6 +12,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.listen.OptionalListeners;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerOptions;
 import java.nio.file.Files;
@@ -26,6 +26,10 @@ import picocli.CommandLine.Option;
 
 /** The options that the libp2p commands share. */
 public final class HostSettings {
+    public static final String ONE_IDENTITY =
+            "--key and --state both name an identity: leave out one, or put the key into the folder as its"
+                    + " file \"identity\"";
+
     private static final List<String> KNOWN = List.of("noise", "tls");
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(1);
 
@@ -148,9 +152,8 @@ public final class HostSettings {
     }
 
     /** Returns the identity of {@code --key}, which the host then does not use itself. */
-    public Optional<Identity> takeKey(CommandEnvironment worlds) {
-        Optional<Identity> taken =
-                Optional.ofNullable(key).map(file -> worlds.keys().read(file, false));
+    public Optional<Identity> takeKey() {
+        Optional<Identity> taken = Optional.ofNullable(key).map(file -> KeyFile.read(file, false));
         key = null;
         return taken;
     }
@@ -185,7 +188,7 @@ public final class HostSettings {
     /** Returns the peer id of the key file, or else of the profile unless there is a state folder. */
     public Optional<PeerId> lastingId(Shell shell) {
         return Optional.ofNullable(key)
-                .map(file -> shell.worlds().keys().read(file, false))
+                .map(file -> KeyFile.read(file, false))
                 .or(() -> state == null ? ProfileIdentity.stored(shell) : Optional.empty())
                 .map(Identity::peerId);
     }
@@ -214,7 +217,7 @@ public final class HostSettings {
             throw new CommandFailed("--state must be a folder, but " + state + " is a file; for a key file, use --key");
         }
         if (key != null && state != null) {
-            throw command.usage(CommandEnvironment.ONE_IDENTITY);
+            throw command.usage(ONE_IDENTITY);
         }
         if (security.isEmpty() || security.stream().distinct().count() != security.size()) {
             throw command.usage(

@@ -48,7 +48,10 @@ public final class ListeningHost implements AutoCloseable {
         this.network = network;
         hasChosenAddresses = network.hasListenAddress() && reach != Reach.THROUGH_NETWORK;
         reachable = reach != Reach.AT_LISTEN_ADDRESSES;
-        session = HostSession.within(shell, console, settings, stop, options -> configure(options, console));
+        session = new HostSession.Builder(shell, console, settings)
+                .server()
+                .stoppedBy(stop)
+                .open(options -> configure(options, console));
         // Other peers find this one at the DHT nodes that are closest to its id.
         if (reachable && !network.bootstrap().isEmpty()) {
             DhtMode.CLIENT.join(session.peer(), network.isPrivate(network.bootstrap()));

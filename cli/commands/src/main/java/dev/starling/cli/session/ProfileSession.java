@@ -4,6 +4,7 @@ import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
@@ -15,6 +16,8 @@ import dev.starling.node.host.HostStatus;
 import dev.starling.node.host.MovableServices;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.host.Registration;
+import dev.starling.node.host.RunningPeers;
 import dev.starling.node.host.TunnelHost;
 import dev.starling.node.host.TunnelNotice;
 import dev.starling.node.profile.Contacts;
@@ -162,6 +165,23 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
     /** Returns the hosts in this process that accept connections. */
     public List<ListeningHost> ownHosts() {
         return List.copyOf(ownHosts);
+    }
+
+    /**
+     * Lets {@code starling status} describe one of this process's hosts, until the result is closed.
+     *
+     * @param name the value of the field {@code command}
+     * @param details adds the contacts, the tunnels and the problems
+     */
+    public Registration showStatus(String name, ListeningHost host, Consumer<JsonLine> details) {
+        PeerStatusLine peer = new PeerStatusLine(name, host.world(), host.peer());
+        Supplier<String> line = () -> {
+            JsonLine json = peer.json();
+            details.accept(json);
+            return json.end();
+        };
+        return process.map(self -> self.showPeer(shell.environment(), () -> List.of(line.get())))
+                .orElseGet(() -> RunningPeers.serve(shell.environment(), settings.state(), line));
     }
 
     /** Returns the state of the contacts and tunnels of each host in this process. */

@@ -6,6 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.host.Registration;
 import dev.starling.node.host.SharedIdentity;
 import dev.starling.node.host.Withdrawal;
 import dev.starling.node.profile.Contacts;
@@ -14,6 +15,9 @@ import dev.starling.node.profile.RunningCommand.Rank;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +109,15 @@ public final class ProfileShare implements AutoCloseable {
             process.showStatus(keeper::activity);
             process.serve(host, () -> withdraw(peer));
         }
+    }
+
+    /** Adds the peer's own line to the response to {@code starling status}, until the result is closed. */
+    Registration showStatus(Map<String, String> environment, Supplier<String> line) {
+        boolean servesOthers = isHost();
+        return process.showPeer(
+                environment,
+                () -> Stream.concat(Stream.of(line.get()), servesOthers ? keeper.activity().stream() : Stream.empty())
+                        .toList());
     }
 
     private void withdraw(Peer peer) {

@@ -3,14 +3,25 @@ package dev.starling.cli.session;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
+import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
 import dev.starling.internal.core.text.Texts;
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.SeedFolder;
+import dev.starling.peer.PeerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Stack;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
@@ -67,7 +78,7 @@ public final class SrpNetworkOptions {
     /** Validates the combination of options. */
     public void check(CliCommand command) {
         if (key != null && state != null) {
-            throw command.usage(CommandEnvironment.ONE_IDENTITY);
+            throw command.usage(HostSettings.ONE_IDENTITY);
         }
     }
 
@@ -153,5 +164,76 @@ public final class SrpNetworkOptions {
             }
             return addresses;
         }
+    }
+
+    /** Opens the peer of a group, with further options. */
+    public HostSession openMember(Shell shell, Console console, Consumer<PeerOptions> more) {
+        String address = listenAddress(shell.worlds()).toString();
+        Consumer<PeerOptions> own = peerOptions(shell, console)
+                .andThen(options -> options.listen(address))
+                .andThen(more);
+        // Two peers of a group cannot share an identity.
+        RunningCommands claim = key == null && state == null ? ProfileIdentity.claim(shell, console, "group") : null;
+        Identity identity = claim == null ? null : ProfileIdentity.stored(shell).orElse(null);
+        return new HostSession.Builder(shell, console, settings(identity))
+                .holding(claim)
+                .openWith((world, chosen, common, _) -> world.peer(chosen, common.andThen(own)));
+    }
+
+    /**
+     * Opens the peer of a seed.
+     *
+     * @param folder the folder that replaces that of {@code --state}, which the caller must close after the session
+     */
+    public HostSession openSeed(
+            Shell shell, Console console, @Nullable SeedFolder folder, HostSession.PeerFactory factory) {
+        Consumer<PeerOptions> own = peerOptions(shell, console).andThen(options -> {
+            if (folder != null) {
+                options.store(folder.store());
+            }
+        });
+        // Two seeds cannot share an identity.
+        boolean hasIdentity = key != null || state != null || (folder != null && folder.hasIdentity());
+        RunningCommands claim = hasIdentity ? null : ProfileIdentity.claim(shell, console, "seed");
+        try {
+            Identity identity = ProfileIdentity.ofSeed(shell, console, folder, key, claim != null)
+                    .orElse(null);
+            return new HostSession.Builder(shell, console, settings(identity))
+                    .server()
+                    .holding(claim)
+                    .openWith((world, chosen, common, stop) -> factory.open(world, chosen, common.andThen(own), stop));
+        } catch (RuntimeException e) {
+            try (claim) {
+                throw e;
+            }
+        }
+    }
+
+    private HostSettings settings(@Nullable Identity identity) {
+        HostSettings settings = new HostSettings().as(IdentityUse.NONE);
+        settings.state = state;
+        settings.key = key;
+        settings.identity = identity;
+        return settings;
+    }
+
+    private Consumer<PeerOptions> peerOptions(Shell shell, Console console) {
+        List<String> peers = bootstrap.stream()
+                .map(address ->
+                        Multiaddr.of(address.endpoint(shell.worlds()), "udp").toString())
+                .toList();
+        return options -> options.bootstrap(peers).mapPorts(router.mapPorts).onPortMapping(console::note);
+    }
+
+    /** Returns the address to bind. By default, it is on loopback or on IPv6 if all bootstrap peers are. */
+    private Endpoint listenAddress(CommandEnvironment worlds) {
+        if (listen != null) {
+            return listen.endpoint(worlds);
+        }
+        List<IpAddress> peers =
+                bootstrap.stream().map(address -> address.endpoint(worlds).ip()).toList();
+        boolean local = !peers.isEmpty() && peers.stream().allMatch(IpAddress::isLoopback);
+        boolean ipv6 = !peers.isEmpty() && peers.stream().noneMatch(IpAddress::v4);
+        return Endpoint.parse(ipv6 ? (local ? "[::1]:0" : "[::]:0") : (local ? "127.0.0.1:0" : "0.0.0.0:0"));
     }
 }

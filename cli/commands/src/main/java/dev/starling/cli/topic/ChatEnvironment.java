@@ -3,15 +3,16 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.WebServer;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.transfer.web.MailboxWebServer;
 import dev.starling.node.rooms.ChatFiles;
 import dev.starling.peer.PeerException;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Mailboxes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -19,15 +20,20 @@ import java.util.Optional;
 record ChatEnvironment(CommandEnvironment worlds, Console console, Path into) implements ChatFiles.Environment {
     @Override
     public ChatFiles.Target target(String name) {
-        FileAccess.DownloadTarget named = worlds.files().downloadTarget(into, name);
-        FileAccess.DownloadTarget unused = named.exists() ? named.withUnusedName() : named;
-        return new ChatFiles.Target(unused.store(), unused.target().toString());
+        DownloadFolder named = DownloadFolder.of(into, name);
+        DownloadFolder unused = named.exists() ? named.withUnusedName() : named;
+        return new ChatFiles.Target(unused, unused.target().toString());
     }
 
     @Override
     public ChatFiles.MailboxEndpoint serve(Mailboxes mailboxes, String address) {
-        WebServer server = worlds.startServer(mailboxes, address, 0);
-        return new ChatFiles.MailboxEndpoint(server.port(), server::close);
+        try {
+            MailboxWebServer server = MailboxWebServer.open(mailboxes, address, 0);
+            return new ChatFiles.MailboxEndpoint(server.port(), server::close);
+        } catch (IOException e) {
+            throw new CommandFailed(
+                    "cannot listen on " + address + ": " + e.getMessage() + "; check this machine's network");
+        }
     }
 
     @Override

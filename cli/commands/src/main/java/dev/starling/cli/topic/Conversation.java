@@ -2,12 +2,12 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
+import dev.starling.cli.transfer.FileOffer;
 import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.node.profile.ReadMarks;
 import dev.starling.node.rooms.ChatFiles;
@@ -158,7 +158,7 @@ final class Conversation implements ChatInput.Handler {
     private void offer(Path path) {
         session.await("the code", () -> {
             files.offer(() -> {
-                FileAccess.Offer given = shell.worlds().files().offer(List.of(path), FolderWalk.DEFAULT);
+                FileOffer given = FileOffer.of(List.of(path), FolderWalk.DEFAULT);
                 WalkOptions.hiddenNote(given.hidden())
                         .ifPresent(note -> console.note(note + "; /send shares one that you name"));
                 given.notes().forEach(console::note);

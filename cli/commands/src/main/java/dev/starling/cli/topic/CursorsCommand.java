@@ -7,7 +7,6 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.DrainOptions;
@@ -20,10 +19,14 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
+import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.Ports;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.net.web.RoomPage;
+import dev.starling.net.web.RoomServer;
 import dev.starling.node.rooms.browser.WebRtcRoom;
 import dev.starling.peer.Peer;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -33,7 +36,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -168,21 +173,29 @@ public final class CursorsCommand extends CliCommand {
                                     .signallingPasswords(given -> isAuthorized(given, password))
                                     // With a lower limit, rooms that a release has stored might not open.
                                     .memoryBytesMax(HeapBudgets.PROCESS.heapBytes() / 4));
-                    WebServer server = shell().worlds()
-                            .startServer(
-                                    rooms,
-                                    new WebServer.Settings(
-                                            host,
-                                            port,
-                                            allowed(),
-                                            why -> noteOnce("refused a browser: " + why, console),
-                                            at -> reachedAt(at).getFirst(),
-                                            given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "",
-                                            QrCodeRenderer::svg,
-                                            local.certificateKey(session)))) {
+                    RoomServer server = openServer(rooms, password, local.certificateKey(session), console)) {
                 serve(session, rooms, server, local, console);
                 return ExitCode.DONE;
             }
+        }
+    }
+
+    private RoomServer openServer(BrowserRooms rooms, String password, Identity certificateKey, Console console) {
+        AtomicInteger bound = new AtomicInteger();
+        Supplier<String> url = () -> reachedAt(bound.toString()).getFirst();
+        RoomPage page = new RoomPage(
+                url,
+                name -> QrCodeRenderer.svg(url.get() + "/" + name),
+                given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "");
+        RoomServer.Settings listener = RoomServer.Settings.of(host, port)
+                .origins(allowed())
+                .refused(why -> noteOnce("refused a browser: " + why, console));
+        try {
+            RoomServer server = RoomServer.openWithHttps(rooms, listener, page, certificateKey);
+            bound.set(server.port());
+            return server;
+        } catch (IOException e) {
+            throw PageHost.cannotListen(host, port, e);
         }
     }
 
@@ -275,7 +288,7 @@ public final class CursorsCommand extends CliCommand {
                 .toList();
     }
 
-    private void serve(HostSession session, BrowserRooms rooms, WebServer server, LocalRoom local, Console console) {
+    private void serve(HostSession session, BrowserRooms rooms, RoomServer server, LocalRoom local, Console console) {
         String password = local.admission().secret().orElse("");
         List<String> urls = reachedAt(String.valueOf(server.port())).stream()
                 .map(url -> password.isEmpty() || isProtected(url) ? url : url.replaceFirst("^http", "https"))

@@ -1,6 +1,5 @@
 package dev.starling.cli.topic;
 
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
@@ -10,6 +9,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.identity.Identity;
+import dev.starling.net.StateFolder;
 import dev.starling.node.profile.NameFolder;
 import dev.starling.node.profile.ReadMarks;
 import dev.starling.node.profile.RoomCopies;
@@ -38,7 +38,7 @@ final class LocalRoom implements AutoCloseable {
         this.state = state;
         copies = state == null && !ephemeral ? openCopies(shell, console) : null;
         if (state != null && admission.isOwn()) {
-            try (CommandEnvironment.State folder = shell.worlds().state(state, console::note);
+            try (StateFolder folder = StateFolder.open(state, console::note);
                     World world = shell.worlds().open(console::note)) {
                 if (!settings.hasKey()) {
                     // A folder gets its key before any other content.

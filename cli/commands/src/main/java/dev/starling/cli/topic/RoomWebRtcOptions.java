@@ -7,6 +7,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.cli.terminal.QrCodeRenderer;
+import dev.starling.internal.documents.web.ExportedRoomPage;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.OutputFile;
 import dev.starling.internal.transfer.wormhole.JsonValues;
@@ -84,7 +85,7 @@ final class RoomWebRtcOptions {
         if (folder == null) {
             return false;
         }
-        Map<String, byte[]> files = command.shell().worlds().staticRoomPage();
+        Map<String, byte[]> files = ExportedRoomPage.files();
         try {
             Files.createDirectories(folder);
             for (Map.Entry<String, byte[]> file : files.entrySet()) {

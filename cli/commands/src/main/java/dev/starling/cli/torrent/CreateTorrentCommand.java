@@ -5,10 +5,10 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.OptionTraits;
+import dev.starling.cli.transfer.FileOffer;
 import dev.starling.cli.transfer.OmissionReport;
 import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.internal.core.text.Texts;
@@ -111,8 +111,7 @@ public final class CreateTorrentCommand extends CliCommand {
         checkValues();
         Progress progress = new Progress(shell(), true);
         try {
-            FileAccess.Offer given =
-                    shell().worlds().files().offer(List.of(path), walk.rules()).withoutLinks();
+            FileOffer given = FileOffer.of(List.of(path), walk.rules()).withoutLinks();
             WalkOptions.noteHidden(given.hidden(), console);
             long bytes = given.contents().listing().bytes();
             int piece = pieceBytes == null ? TorrentMaker.pieceBytes(bytes) : pieceBytes.intValue();

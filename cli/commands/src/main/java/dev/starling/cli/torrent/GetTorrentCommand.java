@@ -1,6 +1,7 @@
 package dev.starling.cli.torrent;
 
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandWorld;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
@@ -80,7 +81,7 @@ public final class GetTorrentCommand extends CliCommand {
             throw usage("missing argument TORRENT: specify a torrent file, a URL or a magnet link");
         }
         Destination destination = Destination.of(shell(), output, this::usage);
-        try (TorrentSession session = TorrentSession.open(shell(), console);
+        try (CommandWorld session = CommandWorld.open(shell(), console);
                 TorrentDownload download = start(session, argument(torrent), destination, console)) {
             try (TransferProgressLine _ = TransferProgressLine.begin(
                     shell(), console.json(), () -> TorrentFormatter.progress(download.progress()))) {
@@ -97,7 +98,7 @@ public final class GetTorrentCommand extends CliCommand {
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
-            throw TorrentSession.failure(console, e);
+            throw TorrentFormatter.failure(console, e);
         }
     }
 
@@ -110,7 +111,7 @@ public final class GetTorrentCommand extends CliCommand {
                         .orElse(given);
     }
 
-    private TorrentDownload start(TorrentSession session, String source, Destination destination, Console console) {
+    private TorrentDownload start(CommandWorld session, String source, Destination destination, Console console) {
         List<Endpoint> peers = options.peers(this);
         Path path = destination.path();
         Path folder = destination.folder() ? path : path.resolveSibling("");

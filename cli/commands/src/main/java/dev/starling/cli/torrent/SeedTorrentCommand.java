@@ -2,9 +2,9 @@ package dev.starling.cli.torrent;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.CommandWorld;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -13,12 +13,14 @@ import dev.starling.internal.torrent.access.TorrentAccess;
 import dev.starling.internal.torrent.client.Torrent;
 import dev.starling.internal.torrent.client.TorrentEngine;
 import dev.starling.internal.torrent.disk.FileMessages;
+import dev.starling.internal.torrent.disk.SeededFiles;
 import dev.starling.internal.torrent.disk.TorrentFiles;
 import dev.starling.internal.torrent.disk.TorrentLinks;
 import dev.starling.internal.torrent.disk.TorrentListing;
 import dev.starling.internal.torrent.metainfo.Metainfo;
 import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.peer.PeerException;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Files;
@@ -91,11 +93,10 @@ public final class SeedTorrentCommand extends CliCommand {
         if (Files.notExists(given)) {
             throw new CommandFailed("cannot find the torrent's data: \"" + given + "\" does not exist" + FILES_HINT);
         }
-        try (TorrentSession session = TorrentSession.open(shell(), console);
+        try (CommandWorld session = CommandWorld.open(shell(), console);
                 TorrentEngine client = TorrentAccess.openEngine(
                         options.applyTo(new TorrentOptions().onNotice(console::note)), session.world())) {
-            Torrent seeded =
-                    client.add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
+            Torrent seeded = client.add(torrent, known -> SeededFiles.of(given, listing, known.pieces()));
             verify(session, seeded, torrent, given);
             seeded.addPeers(options.peers(this), true);
             // Wait for the trackers, so that a peer that starts right after the next line finds this one.
@@ -130,11 +131,11 @@ public final class SeedTorrentCommand extends CliCommand {
         try {
             return TorrentFiles.read(file);
         } catch (PeerException e) {
-            throw TorrentSession.failure(console, e);
+            throw TorrentFormatter.failure(console, e);
         }
     }
 
-    private static void verify(TorrentSession session, Torrent seeded, Metainfo torrent, Path data) {
+    private static void verify(CommandWorld session, Torrent seeded, Metainfo torrent, Path data) {
         int valid;
         try {
             valid = session.await("the files", seeded.whenInitialCheckDone());
@@ -153,12 +154,12 @@ public final class SeedTorrentCommand extends CliCommand {
      * saves it.
      */
     private Path within(Path named, Metainfo torrent, Listing listing) {
-        FileAccess fileAccess = shell().worlds().files();
+
         Path inside = byName(named, torrent);
         if (!Files.exists(inside)) {
             return named;
         }
-        try (Store.Part _ = fileAccess.openExisting(named, listing, torrent.pieces())) {
+        try (Store.Part _ = SeededFiles.of(named, listing, torrent.pieces())) {
             return named;
         } catch (PeerException notThese) {
             return inside;
@@ -176,6 +177,6 @@ public final class SeedTorrentCommand extends CliCommand {
         } catch (InvalidPathException invalidHere) {
             // Then only the changed name can exist.
         }
-        return shell().worlds().files().downloadTarget(folder, name).target();
+        return DownloadFolder.of(folder, name).target();
     }
 }

@@ -52,8 +52,7 @@ public final class TrackerCommand extends CliCommand {
     @Override
     public int run(Console console) {
         Endpoint wanted = endpoint();
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         try (World world = shell().worlds().open(console::note);
                 TrackerServer server = TrackerServer.open(world, wanted)) {
             String at = server.listenAddress().toString();

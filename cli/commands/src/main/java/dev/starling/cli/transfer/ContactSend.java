@@ -3,7 +3,6 @@ package dev.starling.cli.transfer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.HostSettings;
@@ -23,7 +22,7 @@ final class ContactSend implements Delivery.Listener {
     private final CliCommand command;
     private final Console console;
     private final ContactTarget to;
-    private final FileAccess.Offer offer;
+    private final FileOffer offer;
     private final Listing listing;
     /** Builds the report from the accepted omissions and the others. */
     private final BiFunction<List<String>, List<String>, OmissionReport> reporter;
@@ -37,7 +36,7 @@ final class ContactSend implements Delivery.Listener {
             CliCommand command,
             Console console,
             ContactTarget to,
-            FileAccess.Offer offer,
+            FileOffer offer,
             BiFunction<List<String>, List<String>, OmissionReport> reporter) {
         this.reporter = reporter;
         this.command = command;

@@ -1,11 +1,11 @@
 package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
+import dev.starling.transfer.DownloadFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ public record Destination(Path path, boolean folder) {
      *
      * @param offered the name that the sender gave
      */
-    public FileAccess.DownloadTarget place(FileAccess files, String offered) {
-        return folder ? files.downloadTarget(path, offered) : files.downloadTarget(path);
+    public DownloadFolder place(String offered) {
+        return folder ? DownloadFolder.of(path, offered) : DownloadFolder.at(path);
     }
 }

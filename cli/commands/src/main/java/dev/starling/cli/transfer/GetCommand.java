@@ -4,7 +4,6 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.PastedCommand;
@@ -20,6 +19,7 @@ import dev.starling.internal.core.text.SizeText;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Code;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Offered;
 import dev.starling.transfer.Progress;
@@ -252,7 +252,7 @@ public final class GetCommand extends CliCommand {
                     "the receiver expects a file, not a folder",
                     "the sender offers a folder, which cannot be written to stdout; name a place with --output.");
         }
-        FileAccess.DownloadTarget named = destination.place(shell().worlds().files(), files.name());
+        DownloadFolder named = destination.place(files.name());
         boolean asks = shell().errIsTerminal() && !yes && !console.json();
         if (named.exists() && !asks) {
             throw postponed(
@@ -261,7 +261,7 @@ public final class GetCommand extends CliCommand {
                     named.target() + " already exists and is not overwritten; use --output "
                             + TerminalText.word(named.withUnusedName().target().toString()));
         }
-        FileAccess.DownloadTarget to = named.exists() ? named.withUnusedName() : named;
+        DownloadFolder to = named.exists() ? named.withUnusedName() : named;
         requireFreeSpace(getting, files, to);
         String what = TerminalText.inline(files.name())
                 + (files.folder() ? "/: " + files.files() + (files.files() == 1 ? " file, " : " files, ") : ": ")
@@ -282,12 +282,12 @@ public final class GetCommand extends CliCommand {
             HostSession session,
             IncomingTransfer getting,
             Offered.Files files,
-            FileAccess.DownloadTarget chosen,
+            DownloadFolder chosen,
             Console console) {
         String where;
         try (TransferProgressLine _ =
                 TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
-            where = session.await("the transfer", () -> getting.accept(chosen.store()));
+            where = session.await("the transfer", () -> getting.accept(chosen));
         } catch (PeerException broken) {
             if (!Subcode.INCOMPLETE.is(broken)) {
                 throw new CommandFailed(broken.getMessage() + (canResume(getting, files) ? "; " + RESUME_HINT : ""));
@@ -333,7 +333,7 @@ public final class GetCommand extends CliCommand {
                         : " The sender must create a new code."));
     }
 
-    private String question(FileAccess.DownloadTarget named, FileAccess.DownloadTarget to) {
+    private String question(DownloadFolder named, DownloadFolder to) {
         if (toStdout()) {
             return "Write it to stdout?";
         }
@@ -344,8 +344,8 @@ public final class GetCommand extends CliCommand {
         return to.hasPartialDownload() ? "Resume the download here?" : "Save here?";
     }
 
-    private static void requireFreeSpace(IncomingTransfer getting, Offered.Files files, FileAccess.DownloadTarget to) {
-        OptionalLong free = to.store().freeBytes();
+    private static void requireFreeSpace(IncomingTransfer getting, Offered.Files files, DownloadFolder to) {
+        OptionalLong free = to.freeBytes();
         if (free.isPresent() && free.getAsLong() < files.bytes()) {
             throw postponed(
                     getting,

@@ -4,7 +4,6 @@ import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FilePageServer;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.StopSignal;
@@ -13,9 +12,11 @@ import dev.starling.cli.terminal.QrCodeRenderer;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.hostname.HostNames;
 import dev.starling.internal.core.text.SizeText;
+import dev.starling.internal.transfer.web.FilePage;
 import dev.starling.transfer.Code;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -95,19 +96,16 @@ final class PageOptions {
 
     /** Serves the page until {@code people} clients have downloaded everything. */
     int serve(CliCommand command, Console console, @Nullable Contents contents, String text, Code code, int people) {
-        StopSignal stop = new StopSignal();
-        command.shell().worlds().signalsTo(stop);
+        StopSignal stop = command.shell().handleSignals();
         AtomicInteger done = new AtomicInteger();
-        FilePageServer.Settings plan = new FilePageServer.Settings(
+        FilePage.Settings settings = new FilePage.Settings(
                 PageHost.EVERYWHERE,
                 port == null ? PORT : port,
                 code.text(),
-                contents,
-                text,
+                command.shell().worlds().ownName(),
                 into == null ? newUploadFolder() : into,
-                Set.copyOf(hostNames),
                 new EventPrinter(console, done));
-        try (FilePageServer table = command.shell().worlds().startFilePage(plan)) {
+        try (FilePage table = FilePage.open(settings, contents, text, Set.copyOf(hostNames))) {
             printUrl(command, console, table.port(), code);
             boolean ends = contents != null || !text.isEmpty();
             // A client that has downloaded everything may still be uploading.
@@ -116,6 +114,8 @@ final class PageOptions {
                 stop.check();
                 quiet = table.isUploading() ? 0 : Math.min(QUIET_SLICES, quiet + 1);
             }
+        } catch (IOException e) {
+            throw PageHost.cannotListen(settings.host(), settings.port(), e);
         }
         Listing listing = contents == null ? null : contents.listing();
         OmissionReport report = contents == null ? new OmissionReport(List.of()) : OmissionReport.of(contents);
@@ -166,14 +166,14 @@ final class PageOptions {
     }
 
     /** Prints one line for each event on the page. */
-    private record EventPrinter(Console console, AtomicInteger done) implements FilePageServer.Listener {
+    private record EventPrinter(Console console, AtomicInteger done) implements FilePage.Listener {
         @Override
-        public void onEntered(String who) {
+        public void entered(String who) {
             console.note(who + " has opened the page");
         }
 
         @Override
-        public void onDownloaded(String what, long bytes, String who) {
+        public void downloaded(String what, long bytes, String who) {
             if (console.json()) {
                 line("given", "name", what, bytes, who);
             } else {
@@ -182,12 +182,12 @@ final class PageOptions {
         }
 
         @Override
-        public void onDownloadedAll(String who) {
+        public void hasAll(String who) {
             done.incrementAndGet();
         }
 
         @Override
-        public void onUploaded(String where, long bytes, String who) {
+        public void uploaded(String where, long bytes, String who) {
             if (console.json()) {
                 line("left", "path", where, bytes, who);
             } else {

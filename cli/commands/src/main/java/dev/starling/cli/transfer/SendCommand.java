@@ -4,7 +4,6 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -233,7 +232,7 @@ public final class SendCommand extends CliCommand {
             return ExitCode.DONE;
         }
         // Read before anything is opened, so that an unreadable input is reported at once.
-        FileAccess.@Nullable Offer given = files.isEmpty() ? null : read(files, console);
+        @Nullable FileOffer given = files.isEmpty() ? null : read(files, console);
         String message = text == null ? "" : readText();
         if (page.wanted()) {
             return page.serve(
@@ -273,15 +272,13 @@ public final class SendCommand extends CliCommand {
     }
 
     /** Lists the files, and prints what is left out. The receiver is chosen, so it gets the hidden entries too. */
-    private FileAccess.Offer read(List<Path> files, Console console) {
+    private FileOffer read(List<Path> files, Console console) {
         try {
-            FileAccess.Offer all = shell().worlds()
-                    .files()
-                    .offer(files, FolderWalk.DEFAULT.hidden(true).followLinks(followLinks));
-            FileAccess.Offer offer = page.wanted() ? all.withoutLinks() : all;
+            FileOffer all = FileOffer.of(files, FolderWalk.DEFAULT.hidden(true).followLinks(followLinks));
+            FileOffer offer = page.wanted() ? all.withoutLinks() : all;
             offer.notes().forEach(console::note);
             return allowOmissions
-                    ? new FileAccess.Offer(offer.contents().acceptOmissions(), offer.hidden(), offer.numbered())
+                    ? new FileOffer(offer.contents().acceptOmissions(), offer.hidden(), offer.numbered())
                     : offer;
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
@@ -323,8 +320,7 @@ public final class SendCommand extends CliCommand {
         }
     }
 
-    private int follow(
-            HostSession session, OutgoingTransfer sending, FileAccess.@Nullable Offer given, Console console) {
+    private int follow(HostSession session, OutgoingTransfer sending, @Nullable FileOffer given, Console console) {
         String name = "a text";
         if (given != null) {
             Listing listing = given.contents().listing();
@@ -361,7 +357,7 @@ public final class SendCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    private JsonLine json(FileAccess.@Nullable Offer given, HostSession session) {
+    private JsonLine json(@Nullable FileOffer given, HostSession session) {
         JsonLine line = JsonLine.event("sent");
         if (given != null) {
             Listing listing = given.contents().listing();

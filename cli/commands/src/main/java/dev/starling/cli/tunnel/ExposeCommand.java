@@ -127,7 +127,7 @@ public final class ExposeCommand extends CliCommand {
             return ExitCode.DONE;
         }
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.LASTING);
-                ExposeRun run = new ExposeRun(shell(), console, settings, network, session)) {
+                ExposeRun run = new ExposeRun(console, network, session)) {
             Map<TunnelDeclaration, Subscription> started = run.start(tunnels, resume.timeout());
             if (session.process().isEmpty() && !settings.hasKey() && settings.state() == null) {
                 console.note("this peer id is new in each run; to keep one, run 'starling init' once");

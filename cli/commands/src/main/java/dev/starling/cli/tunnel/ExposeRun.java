@@ -1,18 +1,15 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.HostStatusServer;
 import dev.starling.cli.session.ListeningHost;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.cli.session.ReachabilityReport;
 import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.node.host.Registration;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
@@ -29,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of {@code expose}. It reports which process answers for its tunnels, and whether the peer can be reached. */
 final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
-    private final Shell shell;
     private final Console console;
-    private final HostSettings settings;
     private final TunnelHostOptions network;
     private final ProfileSession session;
 
@@ -40,12 +35,10 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
 
     private Optional<RunningCommand> delegate = Optional.empty();
     private boolean hosting;
-    private CommandEnvironment.StatusRegistration status = () -> {};
+    private Registration status = () -> {};
 
-    ExposeRun(Shell shell, Console console, HostSettings settings, TunnelHostOptions network, ProfileSession session) {
-        this.shell = shell;
+    ExposeRun(Console console, TunnelHostOptions network, ProfileSession session) {
         this.console = console;
-        this.settings = settings;
         this.network = network;
         this.session = session;
     }
@@ -127,8 +120,7 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
         delegate = Optional.empty();
         hosting = true;
         status.close();
-        status = HostStatusServer.start(
-                shell, settings, session, "host", host, line -> ProfileStatusFields.add(line, session.survey()));
+        status = session.showStatus("host", host, line -> ProfileStatusFields.add(line, session.survey()));
         report(() -> ReachabilityReport.start(host, network.bootstrap(), session.log()));
     }
 

@@ -1,7 +1,6 @@
 package dev.starling.cli.up;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
@@ -9,7 +8,6 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.HostStatusServer;
 import dev.starling.cli.session.ListeningHost;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ProfileStatusFields;
@@ -30,6 +28,7 @@ import dev.starling.node.host.InvalidExposure;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.host.Registration;
 import dev.starling.node.monitoring.ServiceNotifier;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FileChanges;
@@ -86,7 +85,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     private final ListeningHost host;
     private final DeclaredServices services;
     private final ContactLinks links;
-    private final CommandEnvironment.StatusRegistration status;
+    private final Registration status;
     private final UpSettings initial;
     private final AppliedSettings applied;
     private final UpParts parts;
@@ -138,7 +137,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         services = new DeclaredServices(host.tunnels(), options.joinTimeout(), this);
         links = new ContactLinks(host.world(), host.tunnels(), options.joinTimeout(), saved);
         apply(initial);
-        status = HostStatusServer.start(shell, options, session, "up", host, this::describe);
+        status = session.showStatus("up", host, this::describe);
     }
 
     List<Multiaddr> bootstrap() {

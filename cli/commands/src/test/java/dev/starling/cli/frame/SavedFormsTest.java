@@ -43,7 +43,8 @@ class SavedFormsTest {
     @Test
     void a_line_break_in_a_note_cannot_forge_another_line() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Shell shell = new Shell(InputStream.nullInputStream(), err, err, Map.of(), false, false, new RealEnvironment());
+        Shell shell =
+                new Shell(InputStream.nullInputStream(), err, err, Map.of(), false, false, new CommandEnvironment());
         Console console = new Console(shell, "starling get", false, ColorMode.NEVER, Set.of());
 
         console.note("the sender says: no\nsaved: holiday");

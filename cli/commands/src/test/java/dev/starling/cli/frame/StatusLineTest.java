@@ -20,7 +20,7 @@ class StatusLineTest {
 
     private Shell shell(OutputStream out, boolean outIsTerminal) {
         return new Shell(
-                InputStream.nullInputStream(), out, terminal, Map.of(), outIsTerminal, true, new RealEnvironment());
+                InputStream.nullInputStream(), out, terminal, Map.of(), outIsTerminal, true, new CommandEnvironment());
     }
 
     /** Returns the lines that remain visible. */

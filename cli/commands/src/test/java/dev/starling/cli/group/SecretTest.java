@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.ColorMode;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.PathConverter;
-import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.peer.GroupKeys;
 import java.io.ByteArrayOutputStream;
@@ -60,7 +60,7 @@ class SecretTest {
                 environment,
                 false,
                 false,
-                new RealEnvironment());
+                new CommandEnvironment());
         Joining command = new Joining(shell);
         CommandLine line = new CommandLine(command);
         line.registerConverter(Path.class, new PathConverter(shell));

@@ -2,7 +2,7 @@ package dev.starling.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class SpoolTest {
                 Map.of("TMPDIR", folder.toString()),
                 terminal,
                 false,
-                new RealEnvironment());
+                new CommandEnvironment());
         try (Spool spool = new Spool(shell)) {
             Files.writeString(spool.target(), "\033[2Jtext");
             spool.drain();

@@ -79,6 +79,10 @@ public final class ControlSocket implements AutoCloseable {
         }
     }
 
+    public Path file() {
+        return file;
+    }
+
     /** Returns whether the socket's file still exists, without which no process can connect. */
     public boolean isReachable() {
         return Files.exists(file);

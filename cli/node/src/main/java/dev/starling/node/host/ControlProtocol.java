@@ -27,7 +27,7 @@ final class ControlProtocol {
     static final int VERSION = 2;
 
     /** The oldest version that a server accepts. */
-    private static final int VERSION_MIN = 2;
+    static final int VERSION_MIN = 2;
 
     /** Wraps a request, as its version, its verb and its arguments. */
     static final String VERSIONED = "versioned";

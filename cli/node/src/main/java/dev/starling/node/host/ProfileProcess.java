@@ -11,6 +11,7 @@ import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ public final class ProfileProcess implements AutoCloseable {
     private volatile Rank rank;
     private @Nullable String network;
     private @Nullable ControlSocket socket;
+    private RunningPeers.@Nullable Entry entry;
     private boolean hasRole;
     private boolean serving;
     private boolean closed;
@@ -236,6 +238,14 @@ public final class ProfileProcess implements AutoCloseable {
         publish();
     }
 
+    /** Answers like {@link #showStatus}, and lets the user's other profiles find this process until the result is closed. */
+    public synchronized Registration showPeer(Map<String, String> environment, Supplier<List<String>> lines) {
+        RunningPeers.Entry added = new RunningPeers.Entry(environment, server);
+        entry = added;
+        showStatus(lines);
+        return added;
+    }
+
     /**
      * Publishes the addresses of this process's peers, if they have changed.
      *
@@ -265,6 +275,14 @@ public final class ProfileProcess implements AutoCloseable {
             folderProblem = Optional.empty();
         } catch (PeerException e) {
             warn(e);
+        }
+        if (entry != null) {
+            if (socket != null && socket.isReachable()) {
+                entry.linkTo(socket.file());
+            } else {
+                // 'starling status' can then still report why the profile's folder is unusable.
+                entry.listen(null);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.node.monitoring;
 
+import dev.starling.internal.http.site.MonitoringServer.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -7,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to {@code /metrics}, {@code /healthz} and {@code /readyz}. This class is thread-safe. */
-public final class MonitoringEndpoints implements Function<String, MonitoringEndpoints.Response> {
+public final class MonitoringEndpoints implements Function<String, Response> {
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final int FAILED = 500;
@@ -21,9 +22,6 @@ public final class MonitoringEndpoints implements Function<String, MonitoringEnd
         /** Adds the current metrics, and returns the names of the event loops that did not answer. */
         List<String> collect(Scrape scrape);
     }
-
-    /** A complete response of the monitoring server. */
-    public record Response(int status, String contentType, byte[] body) {}
 
     private final Consumer<String> errors;
     private volatile @Nullable Source source;

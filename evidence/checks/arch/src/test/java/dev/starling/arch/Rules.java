@@ -125,11 +125,19 @@ final class Rules {
                 .allowEmptyShould(true);
     }
 
-    /** Tunnels and the IPFS gateway work on the peer that they are given, and the helpers only handle files and errors. None has a simulated counterpart. */
+    /** Tunnels and web pages work on the peer that they are given, and the others only handle files and errors. None has a simulated counterpart. */
     private static boolean opensNoWorld(JavaClass type, String root) {
         return Stream.of(
                         "net.tunnel.",
                         "net.torrent.",
+                        "net.web.",
+                        "net.StateFolder",
+                        "transfer.DownloadFolder",
+                        "internal.documents.web.",
+                        "internal.http.site.MonitoringServer",
+                        "internal.transfer.disk.",
+                        "internal.transfer.web.",
+                        "internal.store.state.KeyFile",
                         "internal.ipfs.",
                         "internal.torrent.disk.",
                         "internal.torrent.access.",

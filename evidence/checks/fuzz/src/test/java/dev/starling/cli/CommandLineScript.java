@@ -10,10 +10,10 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.TlsFiles;
 import dev.starling.core.IpAddress;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,13 +28,8 @@ public final class CommandLineScript {
     /** Nothing is run, so there are no worlds. */
     private static final CommandEnvironment NOWHERE = new CommandEnvironment() {
         @Override
-        public dev.starling.peer.World open(Consumer<String> problems) {
+        public dev.starling.peer.World open(Consumer<String> problems, Runnable broken, TlsFiles files) {
             throw new AssertionError("a world");
-        }
-
-        @Override
-        public State state(Path folder, Consumer<String> warnings) {
-            throw new AssertionError("a state folder");
         }
 
         @Override
@@ -49,11 +44,6 @@ public final class CommandLineScript {
 
         @Override
         public void signalsTo(StopSignal stop) {}
-
-        @Override
-        public Keys keys() {
-            throw new AssertionError("keys");
-        }
     };
 
     private static final Shell SHELL = new Shell(

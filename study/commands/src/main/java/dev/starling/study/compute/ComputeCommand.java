@@ -252,8 +252,7 @@ public final class ComputeCommand extends CliCommand {
             throws IOException {
         JobReporter report = new JobReporter(console, new Progress(shell(), console.json()), units);
         if (local) {
-            StopSignal stop = new StopSignal();
-            shell().worlds().signalsTo(stop);
+            StopSignal stop = shell().handleSignals();
             LocalComputation computation = new LocalComputation(units, report);
             try {
                 computation.run(first, parallelism, () -> {

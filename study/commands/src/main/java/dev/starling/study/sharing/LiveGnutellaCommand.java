@@ -105,8 +105,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         List<Endpoint> first = connect.stream()
                 .map(one -> SharingOptions.remoteEndpoint(this, shell(), "--connect", one))
                 .toList();
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         try (World world = shell().worlds().open(console::note)) {
             SharingSession session = new SharingSession(shell(), console, stop, world, options, "--connect");
             Optional<SharedFiles> shared = session.share(folder, SharedFiles::new);

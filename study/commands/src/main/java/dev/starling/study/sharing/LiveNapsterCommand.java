@@ -108,8 +108,7 @@ public final class LiveNapsterCommand extends CliCommand {
             throw usage("a server does not share or search files; for that, run a separate  starling napster --server");
         }
         checkValues();
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         try (World world = shell().worlds().open(console::note)) {
             return server == null ? serve(world, stop, console) : join(server, world, stop, console);
         } catch (PeerException e) {

@@ -3,13 +3,13 @@ package dev.starling.study.sharing;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
+import dev.starling.cli.transfer.FileOffer;
 import dev.starling.cli.transfer.TransferProgressLine;
 import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.filesharing.transfer.Downloads;
@@ -23,6 +23,7 @@ import dev.starling.internal.store.lines.LineInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.transfer.Contents;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,9 +91,7 @@ final class SharingSession {
             return Optional.empty();
         }
         try {
-            FileAccess.Offer given = shell.worlds()
-                    .files()
-                    .offer(List.of(folder), options.walk.rules().skipUnreadable());
+            FileOffer given = FileOffer.of(List.of(folder), options.walk.rules().skipUnreadable());
             SharedFiles files = sharing.of(world, given.contents(), this::noteLine);
             notShared(files.leftOut());
             WalkOptions.noteHidden(given.hidden(), console);
@@ -244,12 +243,12 @@ final class SharingSession {
     private void fetch(SharingNetwork network, FoundFile found) {
         try {
             Listing listing = Listing.file(found.name(), found.bytes(), 0, 0);
-            FileAccess.DownloadTarget to = place(found, listing);
+            DownloadFolder to = place(found, listing);
             Downloads.RemoteFile wanted = new Downloads.RemoteFile(0, found.name(), found.bytes());
             try (FileDownload fetch = FileDownload.begin(
                             world,
                             new FileDownload.Plan(wanted, listing.pieceBytes(), found.sha1(), network.protocol()),
-                            to.store().part(listing),
+                            to.part(listing),
                             findings.sources(found));
                     TransferProgressLine _ = TransferProgressLine.begin(shell, console.json(), fetch::progress)) {
                 if (fetch.kept() > 0) {
@@ -275,19 +274,19 @@ final class SharingSession {
         }
     }
 
-    private FileAccess.DownloadTarget place(FoundFile found, Listing listing) {
-        FileAccess files = shell.worlds().files();
+    private DownloadFolder place(FoundFile found, Listing listing) {
+
         Destination destination = options.destination;
         boolean named = !destination.folder();
-        FileAccess.DownloadTarget to = destination.place(files, found.name());
-        while (to.exists() || to.wouldOverwrite(listing)) {
+        DownloadFolder to = destination.place(found.name());
+        while (to.exists() || to.hasConflictingFiles(listing)) {
             if (named) {
                 throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")
                         + " already exists and is not overwritten; choose another name with --output");
             }
             to = to.withUnusedName();
         }
-        OptionalLong free = to.store().freeBytes();
+        OptionalLong free = to.freeBytes();
         if (free.isPresent() && free.getAsLong() < found.bytes()) {
             throw new CommandFailed(to.target() + " needs " + SizeText.of((double) found.bytes()) + ", but only "
                     + SizeText.of((double) free.getAsLong())

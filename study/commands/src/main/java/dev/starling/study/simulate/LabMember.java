@@ -18,8 +18,7 @@ final class LabMember {
 
     /** Runs the cluster member until it is stopped. */
     static void run(Shell shell, Console console, Endpoint listen, List<Endpoint> others, int threads) {
-        StopSignal stop = new StopSignal();
-        shell.worlds().signalsTo(stop);
+        StopSignal stop = shell.handleSignals();
         Lender service = new Lender(BuildInfo.load().name(), threads, new ExperimentCache(shell)::of);
         try (ClusterMember member = ClusterMember.start(listen, others, service)) {
             String address = member.address();

@@ -359,8 +359,7 @@ public final class TestbedCommand extends CliCommand {
                 simulated,
                 new MainJob.Settings(
                         transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, START_TIMEOUT));
-        StopSignal stop = new StopSignal();
-        shell().worlds().signalsTo(stop);
+        StopSignal stop = shell().handleSignals();
         Progress progress = new Progress(shell(), console.json());
         PageAnnouncer announcer = announcer(console);
         try (TestbedPage page = TestbedPage.of(console, announcer, !once && !noPage, port)) {

@@ -30,8 +30,7 @@ final class TestbedComparison {
     }
 
     int run(int peers, MainJob.Transport transport, Topology topology, long seed) {
-        StopSignal stop = new StopSignal();
-        shell.worlds().signalsTo(stop);
+        StopSignal stop = shell.handleSignals();
         Progress progress = new Progress(shell, console.json());
         MainJob.Settings settings = new MainJob.Settings(transport, peers, topology, "127.0.0.1", seed, START_TIMEOUT);
         try (World world = shell.worlds().open(console::note)) {

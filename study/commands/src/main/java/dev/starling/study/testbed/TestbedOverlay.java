@@ -52,8 +52,7 @@ final class TestbedOverlay {
     }
 
     int run(PageAnnouncer announcer) {
-        StopSignal stop = new StopSignal();
-        shell.worlds().signalsTo(stop);
+        StopSignal stop = shell.handleSignals();
         Progress progress = new Progress(shell, console.json());
         try (World world = run.simulated()
                         ? MainJob.simulatedWorld(run.settings().seed())
