@@ -150,6 +150,7 @@ final class CommandDispatcher {
                 return ExitCode.USAGE;
             }
         }
+        command.checkRanges();
         try {
             return command.run(console);
         } finally {
@@ -165,7 +166,9 @@ final class CommandDispatcher {
             CommandLine again = CommandModel.again(line, shell);
             try {
                 parsed(again, arguments);
-                return configure(again, arguments, /* reload= */ true, warnings);
+                CliCommand next = configure(again, arguments, /* reload= */ true, warnings);
+                next.checkRanges();
+                return next;
             } catch (PeerException e) {
                 throw new CommandFailed(String.valueOf(e.getMessage()));
             }

@@ -178,6 +178,11 @@ final class CommandTable {
         return row == null ? NONE : row.profileUse();
     }
 
+    /** Returns whether a command's actions share its table of the configuration file and its variables, instead of having their own. */
+    static boolean hasOneTable(String name) {
+        return List.of("key", "lab", "testbed").contains(name);
+    }
+
     private static @Nullable Row find(String name) {
         for (Group group : GROUPS) {
             for (Row row : group.rows()) {

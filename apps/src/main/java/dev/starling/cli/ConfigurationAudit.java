@@ -57,13 +57,12 @@ final class ConfigurationAudit {
         for (Commands.Entry entry : commands.entries()) {
             String name = parent + " " + entry.name();
             CliCommand command = entry.make().apply(shell);
-            if (command.subcommands().entries().isEmpty()) {
+            if (command.subcommands().entries().isEmpty() || command.hasDefaultAction()) {
                 CommandLine model = CommandModel.of(name, command, shell);
                 checkOptions(model);
                 checkTunnels(model, entry.name());
-            } else {
-                visit(name, command.subcommands());
             }
+            visit(name, command.subcommands());
         }
     }
 
@@ -114,6 +113,7 @@ final class ConfigurationAudit {
         try {
             new ConfigurationLoader(shell, line).parse(List.of(), applied);
             command.configured(new Configuration(configuration.file(), tables, applied), () -> command);
+            command.checkRanges();
             command.checkValues();
             applied.keySet()
                     .forEach(option -> checkFile(command, line.getCommandSpec().findOption(option)));

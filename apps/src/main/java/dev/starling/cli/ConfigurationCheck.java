@@ -2,6 +2,7 @@ package dev.starling.cli;
 
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.address.PortConverter;
+import dev.starling.cli.frame.Audited;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
@@ -100,7 +101,9 @@ final class ConfigurationCheck {
                     && String.join(",", setting.values()).matches("-?[0-9]+")) {
                 return;
             }
-            throw new CommandFailed(setting.origin() + ": " + ParserMessages.of(e, List.of("--" + setting.key())));
+            if (Arrays.stream(option.converters()).noneMatch(Audited.class::isInstance)) {
+                throw new CommandFailed(setting.origin() + ": " + ParserMessages.of(e, List.of("--" + setting.key())));
+            }
         }
     }
 
@@ -121,12 +124,15 @@ final class ConfigurationCheck {
                         + Suggestions.sentence(name, known.names()));
             }
             command = entry.make().apply(shell);
-            known = command.subcommands();
+            known = CommandTable.hasOneTable(name) ? Commands.NONE : command.subcommands();
         }
         if (command == null) {
             throw new IllegalArgumentException("not in a table: " + setting);
         }
-        return CommandModel.of(CommandModel.PROGRAM + " " + String.join(" ", setting.table()), command, shell);
+        String called = CommandModel.PROGRAM + " " + String.join(" ", table);
+        return CommandTable.hasOneTable(table.getFirst())
+                ? CommandModel.withSubcommands(called, command, shell)
+                : CommandModel.of(called, command, shell);
     }
 
     private static CommandFailed unknown(Setting setting, Collection<String> known) {

@@ -70,7 +70,7 @@ final class ConfigurationLoader {
 
     private final Shell shell;
     private final CommandLine line;
-    /** The command's name, followed by its action if it has one. */
+    /** The command's name, followed by its action if that has a table of its own. */
     private final List<String> command;
 
     /** Creates a loader for a command whose flags have been parsed. */
@@ -78,7 +78,7 @@ final class ConfigurationLoader {
         this.shell = shell;
         this.line = line;
         List<String> words = List.of(line.getCommandName().split(" "));
-        command = words.subList(1, words.size());
+        command = words.subList(1, CommandTable.hasOneTable(words.get(1)) ? 2 : words.size());
     }
 
     /** Gives a command the settings with which it would start, or throws its error. */
@@ -88,6 +88,7 @@ final class ConfigurationLoader {
         command.configured(
                 new ConfigurationLoader(command.shell(), line).apply(arguments, /* reload= */ false, _ -> {}),
                 () -> command);
+        command.checkRanges();
         return command;
     }
 
@@ -359,14 +360,16 @@ final class ConfigurationLoader {
     }
 
     private static void collectVariables(CommandLine model, List<String> table, Shell shell, List<Setting> all) {
+        boolean hasTable =
+                model.getSubcommands().isEmpty() || (!table.isEmpty() && CommandTable.hasOneTable(table.getFirst()));
         model.getSubcommands().forEach((name, below) -> {
-            if (name.equals(below.getCommandName())) {
+            if (!hasTable && name.equals(below.getCommandName())) {
                 collectVariables(
                         below, Stream.concat(table.stream(), Stream.of(name)).toList(), shell, all);
             }
         });
         for (OptionSpec option : model.getCommandSpec().options()) {
-            if (model.getSubcommands().isEmpty() && !CliCommand.isCommon(option)) {
+            if (hasTable && !CliCommand.isCommon(option)) {
                 List<String> path = path(table, option);
                 SharedKey.fromVariable(shell.environment(), Setting.variable(path), path, option.isMultiValue())
                         .ifPresent(all::add);

@@ -44,10 +44,12 @@ final class SubcommandSelector {
     /** Finds the subcommand's name among the arguments. */
     Chosen choose(List<String> arguments) {
         List<String> words = new ArrayList<>(command.rewriteLegacyArguments(arguments));
-        int at = nameAt(words);
+        boolean mayNameAction = !command.hasDefaultAction()
+                || words.stream().anyMatch(word -> command.subcommands().find(word) != null);
+        int at = mayNameAction ? nameAt(words) : words.size();
         Commands.Entry part = at < words.size() ? command.subcommands().find(words.get(at)) : null;
         if (part == null) {
-            return new Chosen(whole(), words);
+            return new Chosen(command.hasDefaultAction() ? own() : whole(), words);
         }
         words.remove(at);
         return new Chosen(
@@ -66,6 +68,10 @@ final class SubcommandSelector {
         return at;
     }
 
+    private CommandLine own() {
+        return CommandModel.of(called, command, shell);
+    }
+
     private CommandLine whole() {
         if (whole == null) {
             whole = CommandModel.withSubcommands(called, command, shell);
@@ -77,22 +83,32 @@ final class SubcommandSelector {
     ParameterException explained(UnmatchedArgumentException problem) {
         CommandLine line = problem.getCommandLine();
         String option = Suggestions.unknownOption(problem);
-        if (line.getCommandName().equals(called)
-                || line.getCommandSpec().optionsMap().containsKey(option)) {
+        if (line.getCommandSpec().optionsMap().containsKey(option)) {
             return problem;
         }
+        String part = line.getCommandName().substring(line.getCommandName().lastIndexOf(' ') + 1);
+        if (command.hasDefaultAction() && takes(own(), option)) {
+            String advice = line.<CliCommand>getCommand().adviceForForeignOption();
+            return new ParameterException(line, option + " cannot be combined with " + part + "; " + advice, problem);
+        }
         List<String> takers = whole().getSubcommands().entrySet().stream()
-                .filter(part -> takes(part.getValue(), option))
+                .filter(other -> takes(other.getValue(), option))
                 .map(Map.Entry::getKey)
                 .toList();
         if (takers.isEmpty()) {
             return problem;
         }
+        if (line.getCommandName().equals(called)) {
+            return new ParameterException(
+                    line,
+                    option + " requires " + String.join(" or ", takers) + ", as in '" + called + " " + takers.getLast()
+                            + "'",
+                    problem);
+        }
         int last = takers.size() - 1;
         String names = last == 0
                 ? takers.getFirst() + " takes"
                 : String.join(", ", takers.subList(0, last)) + " and " + takers.get(last) + " take";
-        String part = line.getCommandName().substring(line.getCommandName().lastIndexOf(' ') + 1);
         return new ParameterException(line, option + " is not an option of " + part + "; " + names + " it", problem);
     }
 

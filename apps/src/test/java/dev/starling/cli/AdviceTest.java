@@ -3,6 +3,7 @@ package dev.starling.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.ProgramTexts.Method;
+import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.SharedKey;
@@ -71,9 +72,11 @@ class AdviceTest {
     @Test
     void a_command_has_each_option_that_its_messages_name() {
         Map<String, Set<String>> lacking = new TreeMap<>();
-        commands(root).filter(command -> command.subcommands().isEmpty()).forEach(command -> {
-            Set<String> accepted = new TreeSet<>(command.optionsMap().keySet());
-            Stream.ofNullable(EMBEDDED.get(command.name()))
+        commands(root).filter(AdviceTest::isRunnable).forEach(command -> {
+            // Actions that share a table also share their code.
+            CommandSpec owner = CommandTable.hasOneTable(command.parent().name()) ? command.parent() : command;
+            Set<String> accepted = new TreeSet<>(owner.optionsMap().keySet());
+            Stream.ofNullable(EMBEDDED.get(owner.name()))
                     .forEach(other -> accepted.addAll(root.subcommands()
                             .get(other)
                             .getCommandSpec()
@@ -89,6 +92,10 @@ class AdviceTest {
         assertThat(lacking.entrySet().stream().map(entry -> entry + "\n"))
                 .as("messages, and the commands that lack their options")
                 .isEmpty();
+    }
+
+    private static boolean isRunnable(CommandSpec command) {
+        return command.subcommands().isEmpty() || ((CliCommand) command.userObject()).hasDefaultAction();
     }
 
     /** The dispatcher's package leads to all commands, and its messages name only the options that they all have. */

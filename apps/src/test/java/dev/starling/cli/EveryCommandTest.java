@@ -164,7 +164,7 @@ class EveryCommandTest {
                 .containsExactly("{\"event\":\"failed\",\"error\":\"cannot read the key " + key.replace("\\", "\\\\")
                         + ": there is no such file or folder; check the path\"}");
         assertThat(failed.err())
-                .isEqualTo("starling key: cannot read the key " + key
+                .isEqualTo("starling key show: cannot read the key " + key
                         + ": there is no such file or folder; check the path\n");
         Result misspelled = Cli.run("ping", "--json", "--jsn");
         assertThat(misspelled.exitCode()).isEqualTo(ExitCode.USAGE);

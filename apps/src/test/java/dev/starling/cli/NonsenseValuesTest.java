@@ -348,10 +348,10 @@ class NonsenseValuesTest {
                                 "--trace f",
                                 "--otlp http://x",
                                 "--zipkin http://x",
-                                "--trace-rate 0.5",
-                                "--page http://x")
+                                "--trace-rate 0.5")
                         .map(option -> row(gossip + option, option.split(" ")[0], "--overlay")),
                 Stream.of(
+                        row(gossip + "--page http://x", "--page", "snapshot"),
                         row("testbed --overlay swarm", "--overlay", "\"swarm\"", "plumtree"),
                         row("testbed --overlay " + EMPTY, "--overlay"),
                         row("testbed run --overlay gossip", "--overlay", "run"),

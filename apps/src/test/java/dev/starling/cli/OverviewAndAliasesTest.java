@@ -75,7 +75,7 @@ class OverviewAndAliasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ping, PEER", "provide, CID", "find, PEER|CID|NAME", "key, ACTION", "completion, SHELL"})
+    @CsvSource({"ping, PEER", "provide, CID", "find, PEER|CID|NAME", "completion, SHELL"})
     void an_invalid_argument_is_named_as_in_the_help(String command, String label) {
         Result result = Cli.run(command, "nonsense");
         EveryCommandTest.refused(result);

@@ -60,7 +60,9 @@ class KeyCommandTest {
         Result result = Cli.run(arguments);
         assertThat(result.exitCode()).as(result.out()).isEqualTo(ExitCode.FAILED);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).startsWith("starling key: ").doesNotContain("\tat ", "Exception");
+        assertThat(result.err())
+                .containsPattern("^starling key (generate|show|convert): ")
+                .doesNotContain("\tat ", "Exception");
         return result;
     }
 
@@ -283,5 +285,20 @@ class KeyCommandTest {
     private static boolean isInstalled(String program) {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
+    }
+
+    @Test
+    void the_actions_share_the_table_and_the_variables_of_their_command() throws IOException {
+        String file = Files.writeString(Path.of(path("config.toml")), "[key]\nto = \"pem\"\n")
+                .toString();
+        Cli configured = new Cli().variable("STARLING_KEY_OUT", path("new.pem"));
+
+        assertThat(configured.call("key", "generate", "--config", file).exitCode())
+                .isZero();
+        assertThat(Path.of(path("new.pem"))).content().startsWith("-----BEGIN PRIVATE KEY-----");
+        assertThat(configured
+                        .call("key", "show", path("new.pem"), "--config", file)
+                        .exitCode())
+                .isZero();
     }
 }

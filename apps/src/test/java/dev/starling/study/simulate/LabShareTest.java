@@ -77,7 +77,7 @@ class LabShareTest {
         Files.writeString(shares.resolve("pod-0-killed"), "Killed\n" + first.substring(0, first.length() / 2));
         Result gathered = gather();
         assertThat(gathered.out()).isEqualTo(Cli.run(GOSSIP.split(" ")).out());
-        assertThat(gathered.err()).isEqualTo("starling lab: 2 lines are not from 'starling lab share'\n");
+        assertThat(gathered.err()).isEqualTo("starling lab gather: 2 lines are not from 'starling lab share'\n");
     }
 
     @Test

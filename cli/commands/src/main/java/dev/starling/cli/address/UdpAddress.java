@@ -2,6 +2,7 @@ package dev.starling.cli.address;
 
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Parser;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.core.hostname.HostNames;
 import dev.starling.internal.core.text.Texts;
@@ -11,8 +12,6 @@ import dev.starling.peer.PeerException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * A UDP address from the command line: any form that {@link Addresses#parseUdp} accepts, or a host name as {@code HOST:PORT}
@@ -34,16 +33,12 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
 
     /** Parses an option's value. */
-    public static final class Converter implements ITypeConverter<UdpAddress> {
+    public static final class Converter implements Parser<UdpAddress> {
         public Converter() {}
 
         @Override
-        public UdpAddress convert(String text) {
-            try {
-                return parse(text);
-            } catch (PeerException e) {
-                throw new TypeConversionException(String.valueOf(e.getMessage()));
-            }
+        public UdpAddress read(String text) {
+            return parse(text);
         }
     }
 

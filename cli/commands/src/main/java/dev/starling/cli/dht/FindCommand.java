@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSettings;
@@ -49,6 +50,7 @@ public final class FindCommand extends CliCommand {
                     "What to look up: a peer (its peer id, a name from 'starling contacts' or a ticket from 'starling id'), a content id (CID), or an IPNS name (/ipns/k51…).")
     private @Nullable LookupTarget wanted;
 
+    @Range(min = 1)
     @Option(
             names = {"-n", "--count"},
             paramLabel = "N",
@@ -69,9 +71,6 @@ public final class FindCommand extends CliCommand {
 
     @Override
     public void checkValues() {
-        if (count != null && count < 1) {
-            throw usage("--count must be at least 1, not " + count);
-        }
         settings.check(this);
     }
 

@@ -1,19 +1,20 @@
 package dev.starling.cli.frame;
 
 import dev.starling.internal.core.text.Sizes;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
+import java.util.List;
 
 /** Parses byte counts with {@link Sizes}. */
-public final class ByteSize implements ITypeConverter<Long> {
+public final class ByteSize implements Parser<Long> {
     ByteSize() {}
 
     @Override
-    public Long convert(String text) {
-        try {
-            return Sizes.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(String.valueOf(e.getMessage()));
-        }
+    public Long read(String text) {
+        return Sizes.parse(text);
+    }
+
+    /** Formats a positive count exactly, in the largest binary unit that divides it. */
+    static String text(long bytes) {
+        int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, 3);
+        return (bytes >> (10 * unit)) + List.of("B", "KiB", "MiB", "GiB").get(unit);
     }
 }

@@ -2,12 +2,15 @@ package dev.starling.cli.frame;
 
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.Strictness;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +47,7 @@ public abstract class CliCommand {
     public abstract int run(Console console);
 
     /**
-     * Validates the options' values beyond their syntax, and throws like {@link #run}. {@code starling config} calls this without the
+     * Validates the options' values beyond their syntax and their {@link Range}, and throws like {@link #run}. {@code starling config} calls this without the
      * command's arguments, so it must neither require them nor change anything outside this object.
      */
     public void checkValues() {}
@@ -57,6 +60,11 @@ public abstract class CliCommand {
     /** Returns the subcommands. Most commands have none. */
     public Commands subcommands() {
         return Commands.NONE;
+    }
+
+    /** Returns whether a command with subcommands also works without one, with options of its own. */
+    public boolean hasDefaultAction() {
+        return false;
     }
 
     /** Rewrites legacy spellings that picocli would misread, before a subcommand is selected. */
@@ -94,6 +102,25 @@ public abstract class CliCommand {
     public final void configured(Configuration applied, Supplier<CliCommand> again) {
         configuration = applied;
         rereader = again;
+    }
+
+    /** Throws a usage error if an option's value is outside its {@link Range}. */
+    public final void checkRanges() {
+        model().commandLine().getParseResult().matchedOptions().forEach(this::checkRange);
+    }
+
+    private void checkRange(OptionSpec option) {
+        Range range = option.userObject() instanceof Field field ? field.getAnnotation(Range.class) : null;
+        if (range != null
+                && option.getValue() instanceof Number value
+                && (value.doubleValue() < range.min() || value.doubleValue() > range.max())) {
+            boolean bytes = Arrays.stream(option.converters()).anyMatch(ByteSize.class::isInstance);
+            LongFunction<String> text = bytes ? ByteSize::text : Long::toString;
+            String bounds = range.max() == Long.MAX_VALUE
+                    ? "at least " + text.apply(range.min())
+                    : "from " + text.apply(range.min()) + " to " + text.apply(range.max());
+            throw usage(option.longestName() + " must be " + bounds + ", not " + value + (bytes ? " bytes" : ""));
+        }
     }
 
     public final Configuration configuration() {
@@ -178,5 +205,10 @@ public abstract class CliCommand {
     /** Returns the advice for an unexpected argument, if the command can tell what the user has meant. */
     public Optional<String> adviceForExtraArgument() {
         return Optional.empty();
+    }
+
+    /** Returns the advice for an option that only the default action of this action's command has. */
+    public String adviceForForeignOption() {
+        return "leave it out";
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param entries the commands, in the order in which the help lists them
  */
 public record Commands(List<Entry> entries) {
-    static final Commands NONE = new Commands(List.of());
+    public static final Commands NONE = new Commands(List.of());
 
     /**
      * A command.

@@ -6,6 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.HostSession;
@@ -80,6 +81,7 @@ public final class PublishCommand extends CliCommand {
             description = "Label for the message, by which 'starling subscribe --event' can filter. Default: message.")
     private String event = "message";
 
+    @Range(min = 1)
     @Option(
             names = "--wait",
             paramLabel = "N",
@@ -117,9 +119,6 @@ public final class PublishCommand extends CliCommand {
     public void checkValues() {
         network.check(this);
         group.check(this);
-        if (holders < 1) {
-            throw usage("--wait must be at least 1, not " + holders);
-        }
         if (event.isEmpty()) {
             throw usage("--event is empty; give a label, or leave the option out to use the label \"message\"");
         }

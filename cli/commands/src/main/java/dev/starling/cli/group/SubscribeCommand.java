@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.HostSession;
@@ -64,6 +65,7 @@ public final class SubscribeCommand extends CliCommand {
             description = "Print only messages that were published with this --event label. Default: all.")
     private @Nullable String event;
 
+    @Range(min = 1)
     @Option(
             names = "--count",
             paramLabel = "N",
@@ -94,9 +96,6 @@ public final class SubscribeCommand extends CliCommand {
     public void checkValues() {
         network.check(this);
         group.check(this);
-        if (count != null && count < 1) {
-            throw usage("--count must be at least 1, not " + count);
-        }
         if (event != null && event.isEmpty()) {
             throw usage("--event is empty; give a label, or leave the option out to print all messages");
         }

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -69,6 +70,7 @@ public final class PerfCommand extends CliCommand {
             description = "Number of bytes to receive, e.g. 64KiB, 100MB or 1GiB. Default: 100MiB.")
     private Long download = 100L << 20;
 
+    @Range(min = 1)
     @Option(
             names = "--runs",
             paramLabel = "N",
@@ -89,9 +91,6 @@ public final class PerfCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
-        if (runs < 1) {
-            throw usage("--runs must be at least 1, not " + runs);
-        }
     }
 
     @Override

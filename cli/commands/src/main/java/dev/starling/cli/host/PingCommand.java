@@ -9,6 +9,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -62,6 +63,7 @@ public final class PingCommand extends CliCommand {
                     "The host to ping: its multiaddr, a name from 'starling contacts', a ticket from 'starling id', or its peer id (which needs --bootstrap).")
     private @Nullable NamedPeer address;
 
+    @Range(min = 1)
     @Option(
             names = {"-n", "-c", "--count"},
             paramLabel = "N",
@@ -90,9 +92,6 @@ public final class PingCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
-        if (count < 1) {
-            throw usage("--count must be at least 1, not " + count);
-        }
     }
 
     @Override

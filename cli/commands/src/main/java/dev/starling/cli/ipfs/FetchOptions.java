@@ -58,7 +58,6 @@ final class FetchOptions {
     private @Nullable Long cacheBytes;
 
     void check(CliCommand command) {
-        limits.check(command);
         if (command.configuration().providesForAllCommands("--delegated-router") && leavesConfiguredNetwork(command)) {
             routers.clear();
         }
@@ -125,7 +124,6 @@ final class FetchOptions {
 
     /** Validates the values that are given, without requiring a source. */
     void checkValues(CliCommand command) {
-        limits.check(command);
         network.settings.check(command);
     }
 }

@@ -1,5 +1,7 @@
 package dev.starling.cli.ipfs;
 
+import dev.starling.cli.address.IpAddressConverter;
+import dev.starling.cli.address.OriginConverter;
 import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -42,14 +44,16 @@ public final class GatewayCommand extends IpfsAction {
             names = "--bind",
             paramLabel = "IP",
             order = 2,
+            converter = IpAddressConverter.class,
             description =
                     "Local IP address for the HTTP server; 0.0.0.0 lets other machines use the gateway. Default: 127.0.0.1.")
-    private String bind = "127.0.0.1";
+    private IpAddress bind = IpAddress.LOOPBACK;
 
     @Option(
             names = "--origin",
             paramLabel = "URL",
             order = 3,
+            converter = OriginConverter.class,
             description =
                     "Allow scripts of this other site (origin) to read from the gateway, or * for all; may be repeated.")
     private List<String> origins = new ArrayList<>();
@@ -73,13 +77,6 @@ public final class GatewayCommand extends IpfsAction {
 
     @Override
     public void checkValues() {
-        address();
-        for (String origin : origins) {
-            if (!origin.matches("\\*|https?://[^/]+")) {
-                throw usage("--origin must look like https://example.org, without a path, or * for all; not \"" + origin
-                        + "\"");
-            }
-        }
         for (String name : hostNames) {
             if (!name.matches("[\\w-][\\w.-]{0,253}") || name.matches("[0-9.]+")) {
                 throw usage("--allow-host takes an ASCII DNS name without a scheme or port, such as"
@@ -89,26 +86,18 @@ public final class GatewayCommand extends IpfsAction {
         fetch.checkValues(this);
     }
 
-    private IpAddress address() {
-        try {
-            return IpAddress.parse(bind);
-        } catch (IllegalArgumentException e) {
-            throw usage("--bind must be an IP address such as 127.0.0.1, not \"" + bind + "\"");
-        }
-    }
-
     @Override
     public int run(Console console) {
         checkValues();
-        IpAddress address = address();
+
         fetch.check(this);
         IpfsGateway.Access access = new IpfsGateway.Access(Set.copyOf(hostNames), Set.copyOf(origins));
         try (IpfsSession session = IpfsSession.forFetching(this, console, fetch, /* lasting= */ true);
-                IpfsGateway gateway = IpfsGateway.open(session.host().peer(), bind, port, access, console::note)) {
-            boolean local = address.equals(IpAddress.LOOPBACK) || address.isWildcard();
-            String url = "http://" + (local ? "localhost" : address.v4() ? address : "[" + address + "]") + ":"
-                    + gateway.port();
-            if (!address.isLoopback()) {
+                IpfsGateway gateway =
+                        IpfsGateway.open(session.host().peer(), bind.toString(), port, access, console::note)) {
+            boolean local = bind.equals(IpAddress.LOOPBACK) || bind.isWildcard();
+            String url = "http://" + (local ? "localhost" : bind.v4() ? bind : "[" + bind + "]") + ":" + gateway.port();
+            if (!bind.isLoopback()) {
                 console.note("every machine that reaches this port can make this peer fetch and cache any content");
             }
             console.result(

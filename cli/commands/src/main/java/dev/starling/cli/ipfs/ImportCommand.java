@@ -58,7 +58,6 @@ public final class ImportCommand extends IpfsAction {
 
     @Override
     public void checkValues() {
-        limits.check(this);
         if (output == null) {
             network.settings.check(this);
         }

@@ -1,7 +1,7 @@
 package dev.starling.cli.ipfs;
 
 import dev.starling.cli.frame.ByteSize;
-import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Range;
 import dev.starling.ipfs.DagLimits;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -12,6 +12,7 @@ final class LimitOptions {
     static final DagLimits OWN_FILES =
             DagLimits.DEFAULT.bytesMax(Long.MAX_VALUE).entriesMax(Integer.MAX_VALUE);
 
+    @Range(min = 1)
     @Option(
             names = "--max-size",
             paramLabel = "BYTES",
@@ -20,21 +21,13 @@ final class LimitOptions {
             description = "Refuse content that is larger than this size, e.g. 500MiB. Default: 1024GiB.")
     private @Nullable Long bytesMax;
 
+    @Range(min = 1)
     @Option(
             names = "--max-entries",
             paramLabel = "N",
             order = 17,
             description = "Refuse content with more than N files, folders and links. Default: 1000000.")
     private @Nullable Integer entriesMax;
-
-    void check(CliCommand command) {
-        if (bytesMax != null && bytesMax < 1) {
-            throw command.usage("--max-size must be at least 1 byte, not " + bytesMax);
-        }
-        if (entriesMax != null && entriesMax < 1) {
-            throw command.usage("--max-entries must be at least 1, not " + entriesMax);
-        }
-    }
 
     DagLimits chosen() {
         DagLimits limits = bytesMax == null ? DagLimits.DEFAULT : DagLimits.DEFAULT.bytesMax(bytesMax);

@@ -3,6 +3,7 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.profile.OptionTrait;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.config.SwarmConfig;
@@ -28,6 +29,7 @@ final class RelayOptions {
     private boolean relay;
 
     @OptionTraits(OptionTrait.RELOADABLE)
+    @Range(min = 1024, max = 1L << 32)
     @Option(
             names = "--relay-rate",
             paramLabel = "BYTES",
@@ -46,6 +48,7 @@ final class RelayOptions {
     private @Nullable Integer quic;
 
     @OptionTraits({})
+    @Range(min = CONNECTIONS_MIN, max = CONNECTIONS_MAX)
     @Option(
             names = "--relay-max-connections",
             paramLabel = "N",
@@ -62,9 +65,6 @@ final class RelayOptions {
             throw command.usage(
                     "--relay-rate requires --relay, --turn or --transit; add one of them, or remove --relay-rate");
         }
-        if (rate != null && (rate < 1024 || rate > 1L << 32)) {
-            throw command.usage("--relay-rate must be from 1KiB to 4GiB per second, not " + rate + " bytes");
-        }
     }
 
     /** Validates the options of the relay's listeners, after {@code --all} has been applied. */
@@ -75,10 +75,6 @@ final class RelayOptions {
         if (connections != null && !relay) {
             throw command.usage(
                     "--relay-max-connections requires --relay or --all; add one of them, or remove --relay-max-connections");
-        }
-        if (connections != null && (connections < CONNECTIONS_MIN || connections > CONNECTIONS_MAX)) {
-            throw command.usage("--relay-max-connections must be from " + CONNECTIONS_MIN + " to " + CONNECTIONS_MAX
-                    + ", not " + connections);
         }
     }
 

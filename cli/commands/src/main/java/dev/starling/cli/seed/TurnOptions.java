@@ -1,5 +1,7 @@
 package dev.starling.cli.seed;
 
+import dev.starling.cli.address.IpAddressConverter;
+import dev.starling.cli.frame.Audited;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -24,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options of a seed's TURN server. */
 final class TurnOptions {
@@ -58,9 +62,10 @@ final class TurnOptions {
             names = "--turn-address",
             paramLabel = "IP",
             order = 25,
+            converter = IpAddressConverter.class,
             description =
                     "The public IP address of the TURN server. Default: the address given to --announce or --listen, or else this machine's only public one.")
-    private @Nullable String address;
+    private @Nullable IpAddress address;
 
     @Option(
             names = "--turn-credentials-file",
@@ -76,9 +81,10 @@ final class TurnOptions {
             paramLabel = "NETWORK",
             split = ",",
             order = 34,
+            converter = NetworkConverter.class,
             description =
                     "Let every TURN client reach the machines of this private network (CIDR); may be repeated. Default: none.")
-    private List<String> privateNetworks = new ArrayList<>();
+    private List<Subnet> privateNetworks = new ArrayList<>();
 
     TurnOptions() {}
 
@@ -95,10 +101,7 @@ final class TurnOptions {
         if (!wanted(all) && !privateNetworks.isEmpty()) {
             throw command.usage("--turn-private-network requires --turn; add --turn or --all, or remove this option");
         }
-        privateNetworks.forEach(text -> network(command, text));
-        if (address != null) {
-            parse(command, address);
-        }
+
         if (users.isEmpty() && secret == null && command.configuration().provides("--turn-user")) {
             throw command.usage(
                     "--turn-user has no entries, which would enable a generated user; add an entry, or remove the setting");
@@ -117,7 +120,7 @@ final class TurnOptions {
     /** Sets the private networks and the public address of the server that listens at this endpoint. */
     void apply(CliCommand command, SeedOptions seed, Endpoint listen, Optional<IpAddress> announced) {
         seed.turnAddress(address == null && announced.isPresent() ? announced.get() : own(command, listen));
-        privateNetworks.forEach(text -> seed.turnPrivateNetwork(network(command, text)));
+        privateNetworks.forEach(seed::turnPrivateNetwork);
     }
 
     /** Returns the users of the checked options, and reads the secret. */
@@ -131,12 +134,14 @@ final class TurnOptions {
                 passwords, Optional.ofNullable(secret).map(file -> SecretFile.read(file, command)));
     }
 
-    private static Subnet network(CliCommand command, String text) {
-        try {
-            return AllowList.network(text.strip());
-        } catch (IllegalArgumentException invalid) {
-            throw command.usage(
-                    "--turn-private-network must be a network such as 192.168.1.0/24, not \"" + text + "\"");
+    static final class NetworkConverter implements ITypeConverter<Subnet>, Audited {
+        @Override
+        public Subnet convert(String text) {
+            try {
+                return AllowList.network(text.strip());
+            } catch (IllegalArgumentException invalid) {
+                throw new TypeConversionException("it must be a network such as 192.168.1.0/24, not \"" + text + "\"");
+            }
         }
     }
 
@@ -171,7 +176,7 @@ final class TurnOptions {
 
     private IpAddress own(CliCommand command, Endpoint listen) {
         if (address != null) {
-            return parse(command, address);
+            return address;
         }
         if (!listen.ip().isWildcard()) {
             return listen.ip();
@@ -193,13 +198,5 @@ final class TurnOptions {
                     + (outer.isEmpty() ? "" : " " + outer) + "; choose one with --turn-address IP");
         }
         return outer.getFirst();
-    }
-
-    private static IpAddress parse(CliCommand command, String address) {
-        try {
-            return IpAddress.parse(address);
-        } catch (IllegalArgumentException noAddress) {
-            throw command.usage("--turn-address must be an IP address such as 192.0.2.7, not \"" + address + "\"");
-        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.starling.cli.topic;
 
+import dev.starling.cli.address.IpAddressConverter;
+import dev.starling.cli.address.OriginConverter;
 import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -96,9 +98,10 @@ public final class CursorsCommand extends CliCommand {
             names = "--host",
             paramLabel = "ADDRESS",
             order = 2,
+            converter = IpAddressConverter.class,
             description =
                     "Local IP address to serve the page on; 127.0.0.1 restricts it to this machine. Default: all addresses.")
-    private String host = PageHost.EVERYWHERE;
+    private IpAddress host = IpAddress.parse(PageHost.EVERYWHERE);
 
     @Mixin
     private final RoomOptions roomOptions = new RoomOptions();
@@ -107,6 +110,7 @@ public final class CursorsCommand extends CliCommand {
             names = "--origin",
             paramLabel = "URL",
             order = 4,
+            converter = OriginConverter.class,
             description = "Allow pages of this other site (origin) to connect to the room; may be repeated.")
     private List<String> origins = new ArrayList<>();
 
@@ -159,7 +163,7 @@ public final class CursorsCommand extends CliCommand {
         String password = local.admission().secret().orElse("");
         checkPassword(password);
         try (HostSession session = HostSession.open(shell(), console, settings, options -> {
-            company.applyAt(IpAddress.parse(host), options);
+            company.applyAt(host, options);
             local.configure(options);
         })) {
             session.drainOnSigterm(new DrainOptions());
@@ -187,7 +191,7 @@ public final class CursorsCommand extends CliCommand {
                 url,
                 name -> QrCodeRenderer.svg(url.get() + "/" + name),
                 given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "");
-        RoomServer.Settings listener = RoomServer.Settings.of(host, port)
+        RoomServer.Settings listener = RoomServer.Settings.of(host.toString(), port)
                 .origins(allowed())
                 .refused(why -> noteOnce("refused a browser: " + why, console));
         try {
@@ -195,7 +199,7 @@ public final class CursorsCommand extends CliCommand {
             bound.set(server.port());
             return server;
         } catch (IOException e) {
-            throw PageHost.cannotListen(host, port, e);
+            throw PageHost.cannotListen(host.toString(), port, e);
         }
     }
 
@@ -219,19 +223,8 @@ public final class CursorsCommand extends CliCommand {
             throw usage("a room's name must have 1 to " + ROOM_CHARS_MAX
                     + " characters, and must not begin with -/, but it is \"" + room + "\"");
         }
-        try {
-            IpAddress.parse(host);
-        } catch (IllegalArgumentException e) {
-            throw usage("--host must be an IP address of this machine, not \"" + host + "\"");
-        }
         if (publicUrl != null && !isSite(publicUrl)) {
             throw usage("--public-url must look like https://example.org, without a path; not \"" + publicUrl + "\"");
-        }
-        for (String origin : origins) {
-            if (!origin.matches("\\*|https?://[^/]+")) {
-                throw usage("--origin must look like https://example.org, without a path, or * for all; not \"" + origin
-                        + "\"");
-            }
         }
     }
 
@@ -283,7 +276,7 @@ public final class CursorsCommand extends CliCommand {
         if (publicUrl != null) {
             return List.of(asOrigin(publicUrl));
         }
-        return PageHost.reachedAt(shell().worlds(), host).stream()
+        return PageHost.reachedAt(shell().worlds(), host.toString()).stream()
                 .map(address -> "http://" + address + ":" + serverPort)
                 .toList();
     }
@@ -322,7 +315,7 @@ public final class CursorsCommand extends CliCommand {
         String url = origin + path + fragment;
         // With the QR code, the output has to fit into 24 rows of 80 columns.
         boolean brief = shell().outIsTerminal() && !console.json();
-        boolean remote = publicUrl == null && !IpAddress.parse(host).isLoopback();
+        boolean remote = publicUrl == null && !host.isLoopback();
         boolean selfSigned = remote && !local.admission().isOpen();
         console.note(brief ? Invitation.brief("cursors", local, peer) : Invitation.of("cursors", local, peer));
         console.result(
@@ -337,7 +330,7 @@ public final class CursorsCommand extends CliCommand {
         String rest = shell().errIsTerminal() || local.admission().source() != Admission.Source.CHOSEN
                 ? path + fragment
                 : path;
-        if (host.equals(PageHost.EVERYWHERE)) {
+        if (host.toString().equals(PageHost.EVERYWHERE)) {
             console.note((brief ? "here: " : "on this machine, open ") + "http://localhost:" + boundPort + rest);
         }
         if (remote && !selfSigned) {

@@ -1,10 +1,12 @@
 package dev.starling.cli.torrent;
 
+import dev.starling.cli.frame.Audited;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Parser;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.core.Endpoint;
@@ -29,32 +31,27 @@ public final class TrackerCommand extends CliCommand {
             names = "--listen",
             paramLabel = "HOST:PORT",
             order = 1,
+            converter = EndpointConverter.class,
             description = "Address to listen on, for HTTP and UDP. Default: 0.0.0.0:6969.")
-    private String listen = "0.0.0.0:6969";
+    private Endpoint listen = Endpoint.parse("0.0.0.0:6969");
 
     public TrackerCommand(Shell shell) {
         super(shell);
     }
 
-    @Override
-    public void checkValues() {
-        endpoint();
-    }
-
-    private Endpoint endpoint() {
-        try {
-            return Endpoint.parse(listen);
-        } catch (IllegalArgumentException e) {
-            throw usage("--listen: " + e.getMessage());
+    static final class EndpointConverter implements Parser<Endpoint>, Audited {
+        @Override
+        public Endpoint read(String text) {
+            return Endpoint.parse(text);
         }
     }
 
     @Override
     public int run(Console console) {
-        Endpoint wanted = endpoint();
+
         StopSignal stop = shell().handleSignals();
         try (World world = shell().worlds().open(console::note);
-                TrackerServer server = TrackerServer.open(world, wanted)) {
+                TrackerServer server = TrackerServer.open(world, listen)) {
             String at = server.listenAddress().toString();
             console.result(
                     () -> JsonLine.event("listening")

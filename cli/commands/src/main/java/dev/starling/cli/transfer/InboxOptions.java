@@ -4,6 +4,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.OptionTrait;
 import dev.starling.cli.profile.OptionTraits;
@@ -43,6 +44,7 @@ public final class InboxOptions {
     private @Nullable Path folder;
 
     @OptionTraits(OptionTrait.RESTRICTS_INBOX)
+    @Range(min = 1)
     @Option(
             names = "--inbox-limit",
             paramLabel = "SIZE",
@@ -82,9 +84,6 @@ public final class InboxOptions {
                             .contains(entry)) {
                 throw command.usage("--inbox-allow takes a contact's name, * or fleet:all, not \"" + entry + "\"");
             }
-        }
-        if (limitBytes <= 0) {
-            throw command.usage("--inbox-limit must be more than 0, such as 10GiB");
         }
         if (folder == null && ContactTarget.isTyped(command, "--inbox-limit")) {
             throw command.usage("--inbox-limit requires --inbox DIR");

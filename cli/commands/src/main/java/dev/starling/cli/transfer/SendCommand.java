@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.OptionTrait;
@@ -101,6 +102,7 @@ public final class SendCommand extends CliCommand {
                     "Use this code, which must begin with a number, such as 7-our-secret. Default: a random code.")
     private @Nullable String code;
 
+    @Range(min = 1, max = WORDS_MAX)
     @Option(
             names = {"-c", "--code-length"},
             paramLabel = "WORDS",
@@ -140,9 +142,6 @@ public final class SendCommand extends CliCommand {
         page.check(this);
         if (!Contacts.isName(to)) {
             receivers = count();
-        }
-        if (words < 1 || words > WORDS_MAX) {
-            throw usage("--code-length must be from 1 to " + WORDS_MAX + ", not " + words);
         }
         if (code != null && !Code.isValid(code)) {
             throw usage("--code: \"" + code

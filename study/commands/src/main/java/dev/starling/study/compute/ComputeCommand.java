@@ -7,6 +7,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.Admission;
@@ -117,6 +118,7 @@ public final class ComputeCommand extends CliCommand {
     @Option(names = "--local", order = 3, description = "Compute only on this computer, without using the network.")
     private boolean local;
 
+    @Range(min = 1, max = COPIES_MAX)
     @Option(
             names = "--copies",
             paramLabel = "N",
@@ -154,6 +156,7 @@ public final class ComputeCommand extends CliCommand {
             description = "Memory limit of the program for each input, from 64KiB to less than 2GiB. Default: 64MiB.")
     private Long memory = Limits.DEFAULT.memoryBytes();
 
+    @Range(min = 1)
     @Option(
             names = "--fuel",
             paramLabel = "STEPS",
@@ -178,9 +181,6 @@ public final class ComputeCommand extends CliCommand {
     public void checkValues() {
         settings.check(this);
         secrets.check(this);
-        if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
-            throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);
-        }
         parallelism();
         limits();
     }
@@ -410,9 +410,6 @@ public final class ComputeCommand extends CliCommand {
     }
 
     private Limits limits() {
-        if (fuel < 1) {
-            throw usage("--fuel must be at least 1, not " + fuel);
-        }
         try {
             return new Limits(fuel, memory, Limits.DEFAULT.outputBytes(), Duration.ofDays(1));
         } catch (IllegalArgumentException e) {

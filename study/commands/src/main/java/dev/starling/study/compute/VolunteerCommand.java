@@ -4,6 +4,8 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Parser;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.Admission;
@@ -12,7 +14,6 @@ import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.SecretOptions;
-import dev.starling.internal.core.text.SizeText;
 import dev.starling.internal.programs.local.DailyTimeRange;
 import dev.starling.internal.programs.local.IdleMonitor;
 import dev.starling.node.profile.NameFolder;
@@ -28,10 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code starling volunteer}. */
 @Command(
@@ -56,6 +55,7 @@ public final class VolunteerCommand extends CliCommand {
 
     private static final long MEMORY_MIN = 64 << 10;
 
+    @Range(min = 1, max = CORES_MAX)
     @Option(
             names = "--cores",
             paramLabel = "N",
@@ -63,6 +63,7 @@ public final class VolunteerCommand extends CliCommand {
             description = "Number of inputs to compute in parallel. Default: the number of cores.")
     private @Nullable Integer cores;
 
+    @Range(min = MEMORY_MIN)
     @Option(
             names = "--memory",
             paramLabel = "SIZE",
@@ -104,13 +105,6 @@ public final class VolunteerCommand extends CliCommand {
     public void checkValues() {
         settings.check(this);
         secrets.check(this);
-        int parallelism = parallelism();
-        if (parallelism < 1 || parallelism > CORES_MAX) {
-            throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + parallelism);
-        }
-        if (memory < MEMORY_MIN) {
-            throw usage("--memory must be at least 64KiB, not " + SizeText.of((double) memory));
-        }
         if (always && hours != null) {
             throw usage("--always and --hours cannot be combined: leave out one");
         }
@@ -234,14 +228,10 @@ public final class VolunteerCommand extends CliCommand {
         }
     }
 
-    static final class HoursConverter implements ITypeConverter<DailyTimeRange> {
+    static final class HoursConverter implements Parser<DailyTimeRange> {
         @Override
-        public DailyTimeRange convert(String text) {
-            try {
-                return DailyTimeRange.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(String.valueOf(e.getMessage()));
-            }
+        public DailyTimeRange read(String text) {
+            return DailyTimeRange.parse(text);
         }
     }
 }

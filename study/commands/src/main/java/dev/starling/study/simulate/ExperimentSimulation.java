@@ -3,6 +3,7 @@ package dev.starling.study.simulate;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.lab.experiment.Crew;
 import dev.starling.lab.experiment.Experiment;
@@ -28,6 +29,7 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
     private static final Set<String> NOT_OF_THE_EXPERIMENT =
             Set.of("--seeds", "--seed", "--threads", "--cluster", "--cost");
 
+    @Range(min = 1, max = THREADS_MAX)
     @Option(
             names = "--threads",
             paramLabel = "N",
@@ -69,19 +71,11 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
 
     @Override
     void checkSettings() {
-        checkThreads();
         experiment();
-    }
-
-    private void checkThreads() {
-        if (threads < 1 || threads > THREADS_MAX) {
-            throw usage("--threads takes 1 to " + THREADS_MAX + ", not " + threads);
-        }
     }
 
     @Override
     final boolean run(Console console, Progress progress, long firstSeed, int count) {
-        checkThreads();
         Experiment experiment = experiment();
         Duration before = cpu();
         boolean held;

@@ -1,6 +1,9 @@
 package dev.starling.study.testbed;
 
+import dev.starling.cli.frame.Audited;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Parser;
+import dev.starling.cli.frame.Range;
 import dev.starling.testbed.overlay.OverlayKind;
 import dev.starling.testbed.overlay.OverlaySettings;
 import dev.starling.testbed.overlay.OverlaySettings.GnutellaVersion;
@@ -14,7 +17,7 @@ import picocli.CommandLine.Option;
 final class OverlayOptions {
     /** The testbed options that do not apply to overlays. */
     private static final List<String> OTHERS =
-            List.of("--topology", "--transport", "--record", "--trace", "--otlp", "--zipkin", "--trace-rate", "--page");
+            List.of("--topology", "--transport", "--record", "--trace", "--otlp", "--zipkin", "--trace-rate");
 
     private static final List<String> OWN = List.of("--kill", "--kill-at", "--rounds", "--gnutella");
     private static final int ROUNDS_MAX = 1_000_000;
@@ -24,10 +27,11 @@ final class OverlayOptions {
     @Option(
             names = "--overlay",
             paramLabel = "NAME",
+            converter = KindConverter.class,
             description =
                     "Run an overlay network instead of the default test: gossip, plumtree, gossipsub, kademlia, gnutella"
                             + " or napster.")
-    private @Nullable String overlay;
+    private @Nullable OverlayKind overlay;
 
     @Option(
             names = "--kill",
@@ -42,6 +46,7 @@ final class OverlayOptions {
             description = "With --kill, the round before which the peers are killed. Default: 5.")
     private int killAt = KILL_AT;
 
+    @Range(min = 1, max = ROUNDS_MAX)
     @Option(
             names = "--rounds",
             paramLabel = "N",
@@ -52,12 +57,27 @@ final class OverlayOptions {
     @Option(
             names = "--gnutella",
             paramLabel = "VERSION",
+            converter = VersionConverter.class,
             description =
                     "With --overlay gnutella: the protocol version, 0.4 (all peers are equal) or 0.6 (well-connected ultrapeers forward searches for the others)."
                             + " Default: 0.4.")
-    private String gnutella = "0.4";
+    private GnutellaVersion gnutella = GnutellaVersion.parse("0.4");
 
     OverlayOptions() {}
+
+    static final class KindConverter implements Parser<OverlayKind>, Audited {
+        @Override
+        public OverlayKind read(String text) {
+            return OverlayKind.parse(text);
+        }
+    }
+
+    static final class VersionConverter implements Parser<GnutellaVersion>, Audited {
+        @Override
+        public GnutellaVersion read(String text) {
+            return GnutellaVersion.parse(text);
+        }
+    }
 
     /**
      * A validated overlay run.
@@ -81,17 +101,11 @@ final class OverlayOptions {
     /**
      * Validates the options and returns the run, or empty without {@code --overlay}.
      *
-     * @param action the testbed's action, which must be empty for an overlay
      * @param port the web page's port, −1 if it was not given, or empty for no page
      */
     Optional<Run> check(
-            CliCommand command,
-            String action,
-            int peers,
-            long seed,
-            boolean simulated,
-            boolean once,
-            Optional<Integer> port) {
+            CliCommand command, int peers, long seed, boolean simulated, boolean once, Optional<Integer> port) {
+
         List<String> given = command.given();
         if (overlay == null) {
             for (String option : OWN) {
@@ -101,15 +115,12 @@ final class OverlayOptions {
             }
             return Optional.empty();
         }
-        if (!action.isEmpty()) {
-            throw command.usage("--overlay cannot be combined with " + action + "; leave out one of them");
-        }
         for (String option : OTHERS) {
             if (given.contains(option)) {
                 throw command.usage(option + " cannot be combined with --overlay; leave out one of them");
             }
         }
-        OverlaySettings settings = settings(command, peers, seed);
+        OverlaySettings settings = settings(command, overlay, peers, seed);
         Optional<Victims> victims = victims(command, settings);
         // A simulated run ends almost at once, so it gets a page only with an explicit port.
         Optional<Integer> page = port.filter(number -> !once && (!simulated || number >= 0));
@@ -118,19 +129,7 @@ final class OverlayOptions {
         return Optional.of(new Run(simulated ? settings.simulated() : settings, victims, killAt, most, once, page));
     }
 
-    private OverlaySettings settings(CliCommand command, int peers, long seed) {
-        OverlayKind kind;
-        GnutellaVersion version;
-        try {
-            kind = OverlayKind.parse(String.valueOf(overlay));
-        } catch (IllegalArgumentException e) {
-            throw command.usage("--overlay: " + e.getMessage());
-        }
-        try {
-            version = GnutellaVersion.parse(gnutella);
-        } catch (IllegalArgumentException e) {
-            throw command.usage("--gnutella: " + e.getMessage());
-        }
+    private OverlaySettings settings(CliCommand command, OverlayKind kind, int peers, long seed) {
         if (kind != OverlayKind.GNUTELLA && command.given().contains("--gnutella")) {
             throw command.usage(
                     "--gnutella cannot be combined with --overlay " + kind + "; it applies only to --overlay gnutella");
@@ -139,7 +138,7 @@ final class OverlayOptions {
             throw command.usage("--peers takes " + OverlaySettings.PEERS_MIN + " to " + OverlaySettings.PEERS_MAX
                     + " with --overlay, not " + peers);
         }
-        return OverlaySettings.of(kind, peers, seed).version(version);
+        return OverlaySettings.of(kind, peers, seed).version(gnutella);
     }
 
     private Optional<Victims> victims(CliCommand command, OverlaySettings settings) {
@@ -189,9 +188,6 @@ final class OverlayOptions {
         if (once) {
             throw command.usage("--rounds cannot be combined with --once, which runs a single round; leave out one");
         }
-        if (rounds < 1 || rounds > ROUNDS_MAX) {
-            throw command.usage("--rounds takes 1 to " + ROUNDS_MAX + ", not " + rounds);
-        }
         return rounds;
     }
 
@@ -212,7 +208,7 @@ final class OverlayOptions {
         if (overlay == null) {
             return false;
         }
-        victims(command, settings(command, peers, seed));
+        victims(command, settings(command, overlay, peers, seed));
         killAt(command, command.given(), most, /* once= */ false);
         return true;
     }

@@ -1,8 +1,8 @@
 package dev.starling.study.testbed;
 
 import dev.starling.cli.address.PortConverter;
-import dev.starling.cli.frame.ActionHelp;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
@@ -27,16 +27,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -97,69 +93,6 @@ public final class TestbedCommand extends CliCommand {
     private static final int OBSERVATIONS_MAX = 200_000;
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The options of the default test and of the actions. Overlay options are validated separately. */
-    private static final Set<String> OWN = Set.of(
-            "--peers",
-            "--topology",
-            "--transport",
-            "--record",
-            "--once",
-            "--simulated",
-            "--seed",
-            "--trace",
-            "--otlp",
-            "--zipkin",
-            "--trace-rate",
-            "--port",
-            "--page");
-
-    private static final Set<String> SET_BY_FILE = Set.of("--peers", "--topology", "--transport", "--once", "--seed");
-
-    private static final Map<String, Set<String>> USED = Map.of(
-            "",
-            OWN.stream().filter(option -> !option.equals("--page")).collect(Collectors.toSet()),
-            "run",
-            Set.of("--simulated", "--seed", "--record"),
-            "replay",
-            Set.of(),
-            "scenarios",
-            Set.of(),
-            "compare",
-            Set.of("--peers", "--topology", "--transport", "--seed"),
-            "snapshot",
-            Set.of("--page"),
-            "trace",
-            Set.of("--page"));
-
-    private static final List<ActionHelp> HELP = List.of(
-            help(
-                    "run",
-                    "SCENARIO",
-                    "Play a scenario: a YAML file, or one that testbed scenarios lists. It defines the peers, links,"
-                            + " events and checks. The exit code shows whether the checks passed."),
-            help(
-                    "replay",
-                    "FILE",
-                    "Repeat a run that --record saved: exactly if it was simulated, and approximately on sockets."),
-            help("scenarios", "", "List the scenarios that are built in."),
-            help(
-                    "compare",
-                    "",
-                    "Publish among real peers, then among simulated ones with the measured latency, and report the difference"
-                            + " in deliveries and delays."),
-            help(
-                    "snapshot",
-                    "[PEER]",
-                    "Start a snapshot at a peer of a testbed that runs in another process. Default: peer 0."),
-            help(
-                    "trace",
-                    "[ID]",
-                    "Show one trace of a testbed that runs in another process, or list the latest traces."));
-
-    private static ActionHelp help(String action, String arguments, String text) {
-        return new ActionHelp(action, arguments, text, USED.getOrDefault(action, Set.of()));
-    }
-
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -168,33 +101,8 @@ public final class TestbedCommand extends CliCommand {
                     "What to do: run (play a scenario), replay (repeat a recording), scenarios (list the built-in ones), compare (measure real against simulated peers), snapshot (record a running testbed's global state) or trace (show its traces). Default: a test that pings and publishes.")
     private String action = "";
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "FILE",
-            description = "For run: a scenario's YAML file or built-in name. For replay: a file from --record."
-                    + " For snapshot: the number of the peer that starts it. For trace: a trace id.")
-    private String file = "";
-
-    @Option(
-            names = "--peers",
-            paramLabel = "N",
-            description = "Number of peers, at least 2. Default: ${DEFAULT-VALUE}.")
-    private int peers = 20;
-
-    @Option(
-            names = "--topology",
-            paramLabel = "SHAPE",
-            description = "How the peers are linked: full (every pair), line, ring or"
-                    + " random:K (each peer opens K random links). Default: full.")
-    private String topology = "full";
-
-    @Option(
-            names = "--transport",
-            paramLabel = "NAME",
-            description = "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
-                    + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: libp2p.")
-    private String transport = "libp2p";
+    @Mixin
+    private final NetworkShape network = new NetworkShape();
 
     @Option(
             names = "--record",
@@ -212,13 +120,6 @@ public final class TestbedCommand extends CliCommand {
                     + " on real sockets; the same --seed gives the same run.")
     private boolean simulated;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description =
-                    "Random seed for the topology, the ping targets and the simulation. Default: ${DEFAULT-VALUE}.")
-    private long seed = 1;
-
     @Mixin
     private final TraceOptions tracing = new TraceOptions();
 
@@ -231,13 +132,6 @@ public final class TestbedCommand extends CliCommand {
             converter = PortConverter.class,
             description = "Local TCP port of the web page, 0 for any free port. Default: 8700, or the next free one.")
     private int port = -1;
-
-    @Option(
-            names = "--page",
-            paramLabel = "URL",
-            description =
-                    "For the actions snapshot and trace: the running testbed to query, given as the URL that it printed. Default: the testbed that you started last.")
-    private String pageAddress = "";
 
     @Option(names = "--no-page", description = "Do not serve the web page.")
     private boolean noPage;
@@ -257,108 +151,64 @@ public final class TestbedCommand extends CliCommand {
     }
 
     @Override
-    public void narrowHelp(CommandSpec whole) {
-        ActionHelp.narrow(whole, action, HELP);
+    public Commands subcommands() {
+        return TestbedActions.ALL;
+    }
+
+    @Override
+    public boolean hasDefaultAction() {
+        return true;
     }
 
     @Override
     public void checkValues() {
-        if (!overlays.checkValues(this, peers, seed)) {
+        if (!overlays.checkValues(this, network.peers, network.seed)) {
             checkMainJob();
         }
-        shape();
-        transport();
     }
 
     private void checkMainJob() {
         int most = simulated ? SIMULATED_PEERS_MAX : PEERS_MAX;
-        if (peers < 2 || peers > most) {
+        if (network.peers < 2 || network.peers > most) {
             throw usage("--peers takes 2 to " + most + (simulated ? "" : ", or up to 10000 with --simulated") + ", not "
-                    + peers);
+                    + network.peers);
         }
         tracing.check(this, record);
     }
 
     @Override
     public int run(Console console) {
+        if (!action.isEmpty()) {
+            throw usage("there is no action \"" + action + "\"" + subcommands().suggestionFor(action));
+        }
         Optional<OverlayOptions.Run> overlay = overlays.check(
-                this, action, peers, seed, simulated, once, noPage ? Optional.empty() : Optional.of(port));
+                this, network.peers, network.seed, simulated, once, noPage ? Optional.empty() : Optional.of(port));
         if (overlay.isPresent()) {
             return new TestbedOverlay(shell(), console, overlay.get()).run(announcer(console));
         }
-        requireUsed();
-        return switch (action) {
-            case "" -> mainJob(console);
-            case "scenarios" -> TestbedScenarios.list(console);
-            case "run" ->
-                scenarios(console)
-                        .run(
-                                argument("needs a scenario: a YAML file, or a name from starling testbed scenarios"),
-                                given().contains("--seed") ? seed : null);
-            case "compare" ->
-                new TestbedComparison(shell(), console)
-                        .run(given().contains("--peers") ? peers : 20, transport(), shape(), seed);
-            case "replay" -> scenarios(console).replay(argument("needs a file that --record has written"));
-            case "snapshot" -> remote(console).snapshot(file);
-            case "trace" ->
-                file.isEmpty() ? remote(console).traces() : remote(console).trace(file);
-            default ->
-                throw usage("there is no action \"" + action
-                        + "\"; choose one of run, replay, scenarios, compare, snapshot, trace");
-        };
-    }
-
-    /** Rejects options that the action would ignore. */
-    private void requireUsed() {
-        Set<String> used = USED.get(action);
-        if (used == null) {
-            return;
-        }
-        for (String option : given()) {
-            if (OWN.contains(option) && !used.contains(option)) {
-                throw usage(option
-                        + (action.isEmpty()
-                                ? " requires snapshot or trace, as in 'starling testbed trace'"
-                                : " cannot be combined with " + action)
-                        + (SET_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
-                                ? ": the file sets it, so change the value in the file"
-                                : ""));
-            }
-        }
-    }
-
-    private TestbedRemote remote(Console console) {
-        try {
-            return new TestbedRemote(console, pageAddress);
-        } catch (IllegalArgumentException e) {
-            throw usage("--page: " + e.getMessage());
-        }
-    }
-
-    private String argument(String problem) {
-        if (file.isEmpty()) {
-            throw usage(action + " " + problem);
-        }
-        return file;
+        return mainJob(console);
     }
 
     private PageAnnouncer announcer(Console console) {
         return new PageAnnouncer(shell(), console, !noBrowser);
     }
 
-    private TestbedScenarios scenarios(Console console) {
-        return new TestbedScenarios(shell(), console, simulated, record);
-    }
-
     private int mainJob(Console console) {
         checkMainJob();
         if (!simulated) {
-            OpenFileLimit.require(sockets(transport(), peers, shape()), "a testbed of " + peers + " peers");
+            OpenFileLimit.require(
+                    sockets(network.transport, network.peers, network.topology),
+                    "a testbed of " + network.peers + " peers");
         }
         Recording first = Recording.beginning(
                 simulated,
                 new MainJob.Settings(
-                        transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, START_TIMEOUT));
+                        network.transport,
+                        network.peers,
+                        network.topology,
+                        simulated ? "0.0.0.0" : "127.0.0.1",
+                        network.seed,
+                        START_TIMEOUT));
         StopSignal stop = shell().handleSignals();
         Progress progress = new Progress(shell(), console.json());
         PageAnnouncer announcer = announcer(console);
@@ -486,22 +336,6 @@ public final class TestbedCommand extends CliCommand {
             console.note(answer.text());
         }
         return answer;
-    }
-
-    private Topology shape() {
-        try {
-            return Topology.parse(topology);
-        } catch (IllegalArgumentException e) {
-            throw usage("--topology: " + e.getMessage());
-        }
-    }
-
-    private MainJob.Transport transport() {
-        try {
-            return MainJob.Transport.parse(transport);
-        } catch (IllegalArgumentException e) {
-            throw usage("--transport: " + e.getMessage());
-        }
     }
 
     private World open(Console console, Recording file) {

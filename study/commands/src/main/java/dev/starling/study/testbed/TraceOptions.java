@@ -3,6 +3,7 @@ package dev.starling.study.testbed;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.FractionConverter;
+import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.internal.core.util.Excerpt;
 import dev.starling.internal.core.util.Ports;
@@ -55,6 +56,7 @@ final class TraceOptions {
             description = "Send every tracing span to this Zipkin server, such as http://127.0.0.1:9411.")
     private @Nullable String zipkin;
 
+    @Range(min = 0, max = 1)
     @Option(
             names = "--trace-rate",
             paramLabel = "SHARE",
@@ -151,9 +153,6 @@ final class TraceOptions {
         }
         check(command, "--otlp", otlp);
         check(command, "--zipkin", zipkin);
-        if (!(rate >= 0 && rate <= 1)) {
-            throw command.usage("--trace-rate takes 0 to 1, not " + rate);
-        }
     }
 
     private static void check(CliCommand command, String option, @Nullable String url) {

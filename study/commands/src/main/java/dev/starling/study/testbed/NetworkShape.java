@@ -1,0 +1,55 @@
+package dev.starling.study.testbed;
+
+import dev.starling.cli.frame.Audited;
+import dev.starling.cli.frame.Parser;
+import dev.starling.testbed.MainJob;
+import dev.starling.testbed.Topology;
+import picocli.CommandLine.Option;
+
+/** The options that describe the peers of the default test and of {@code testbed compare}. */
+final class NetworkShape {
+    @Option(
+            names = "--peers",
+            paramLabel = "N",
+            description = "Number of peers, at least 2. Default: ${DEFAULT-VALUE}.")
+    int peers = 20;
+
+    @Option(
+            names = "--topology",
+            paramLabel = "SHAPE",
+            converter = TopologyConverter.class,
+            description = "How the peers are linked: full (every pair), line, ring or"
+                    + " random:K (each peer opens K random links). Default: full.")
+    Topology topology = Topology.parse("full");
+
+    @Option(
+            names = "--transport",
+            paramLabel = "NAME",
+            converter = TransportConverter.class,
+            description = "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
+                    + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: libp2p.")
+    MainJob.Transport transport = MainJob.Transport.parse("libp2p");
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description =
+                    "Random seed for the topology, the ping targets and the simulation. Default: ${DEFAULT-VALUE}.")
+    long seed = 1;
+
+    NetworkShape() {}
+
+    static final class TopologyConverter implements Parser<Topology>, Audited {
+        @Override
+        public Topology read(String text) {
+            return Topology.parse(text);
+        }
+    }
+
+    static final class TransportConverter implements Parser<MainJob.Transport>, Audited {
+        @Override
+        public MainJob.Transport read(String text) {
+            return MainJob.Transport.parse(text);
+        }
+    }
+}
