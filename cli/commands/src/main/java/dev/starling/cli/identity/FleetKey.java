@@ -102,12 +102,12 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
     /** Writes a new key. An earlier one is kept under another name, because it may be the only copy. */
     static Identity create(Shell shell, FleetFile file, Console console) {
         Identity key = Identity.generate(new SecureRandom());
-        install(shell, file.keyPath(), "fleet", key, console);
+        install(file.keyPath(), "fleet", key, console);
         return key;
     }
 
     /** Writes a key. A different one that is in its place moves to a file whose name begins with the prefix. */
-    static void install(Shell shell, Path path, String prefix, Identity key, Console console) {
+    static void install(Path path, String prefix, Identity key, Console console) {
 
         boolean exists = ProfileFiles.mayExist(path);
         Identity earlier = exists ? KeyFile.read(path, true) : key;

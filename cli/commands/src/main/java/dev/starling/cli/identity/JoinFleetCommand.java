@@ -143,7 +143,7 @@ final class JoinFleetCommand extends CliCommand {
     }
 
     private void adopt(Identity identity, FleetFile file, Console console) {
-        FleetKey.install(shell(), file.folders().identityFile(), "identity", identity, console);
+        FleetKey.install(file.folders().identityFile(), "identity", identity, console);
         console.note(
                 "this machine has a new identity; restart 'starling up' if it runs. If its disk is a copy, delete the earlier key"
                         + (backup == null && ProfileFiles.mayExist(file.keyPath()) ? " and " + file.keyPath() : "")
@@ -213,7 +213,7 @@ final class JoinFleetCommand extends CliCommand {
             fleet = session.await("the members", () -> restorer.claim(wanted));
             undelivered = !restorer.isClaimDelivered();
         }
-        FleetKey.install(shell(), file.keyPath(), "fleet", key, console);
+        FleetKey.install(file.keyPath(), "fleet", key, console);
         new FleetKey(file, key, own.peerId()).change(state -> state.join(own.peerId(), fleet), console);
         return file.read();
     }

@@ -151,7 +151,7 @@ public final class CursorsCommand extends CliCommand {
     public int run(Console console) {
         checkValues();
         webRtc.check(this, company.hasBootstrap());
-        if (webRtc.export(this, console)) {
+        if (webRtc.export(console)) {
             return ExitCode.DONE;
         }
         try (LocalRoom local = roomOptions.open(this, console, settings, room)) {

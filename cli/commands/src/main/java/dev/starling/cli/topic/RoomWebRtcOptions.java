@@ -80,7 +80,7 @@ final class RoomWebRtcOptions {
     }
 
     /** Writes the static files if that was requested, and returns whether it was. */
-    boolean export(CliCommand command, Console console) {
+    boolean export(Console console) {
         Path folder = export;
         if (folder == null) {
             return false;

@@ -6,6 +6,7 @@ import dev.starling.internal.store.disk.SocketPaths;
 import dev.starling.node.control.ControlFrame.Message;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -69,6 +70,11 @@ public final class ControlChannel implements AutoCloseable {
         } catch (IOException e) {
             throw new PeerException(PeerException.Code.CLOSED, "cannot connect to " + file + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns whether {@link #connect} has failed because the socket's process has ended, and not because it has stopped accepting. */
+    public static boolean isAbandoned(PeerException failure) {
+        return failure.getCause() instanceof ConnectException;
     }
 
     /**

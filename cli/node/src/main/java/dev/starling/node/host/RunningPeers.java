@@ -11,7 +11,6 @@ import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -221,8 +220,9 @@ public final class RunningPeers {
 
         private void ask(String process, Path socket, boolean otherProfile, Runnable ifDead) {
             if (asked.add(canonical(socket))) {
-                responses.add(CompletableFuture.supplyAsync(
-                        () -> request(process, socket, otherProfile, ifDead), Thread::startVirtualThread));
+                CompletableFuture<Response> response = new CompletableFuture<>();
+                responses.add(response);
+                Thread.startVirtualThread(() -> response.complete(request(process, socket, otherProfile, ifDead)));
             }
         }
 
@@ -233,7 +233,7 @@ public final class RunningPeers {
                 Message response = channel.request(request, ControlProtocol.OK, event -> {}, timeout);
                 return new Response(response.arguments(), otherProfile, Optional.empty());
             } catch (PeerException e) {
-                if (e.getCause() instanceof ConnectException || !Files.exists(socket)) {
+                if (ControlChannel.isAbandoned(e) || !Files.exists(socket)) {
                     ifDead.run();
                     return new Response(List.of(), otherProfile, Optional.empty());
                 }
