@@ -7,6 +7,7 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -106,6 +107,12 @@ class StatusCommandTest {
                         folder.resolve(name).toString()));
     }
 
+    /** Creates an identity without the configuration, which would name the public network. */
+    private void createProfile(String name) throws IOException {
+        assertThat(inProfile(name).call("init").exitCode()).isZero();
+        Files.delete(folder.resolve(name).resolve("config.toml"));
+    }
+
     private List<Path> sockets() throws IOException {
         try (Stream<Path> all = Files.find(folder, 4, (_, attributes) -> attributes.isOther())) {
             return all.toList();
@@ -133,7 +140,7 @@ class StatusCommandTest {
     @Test
     @Tag("system")
     void another_profile_sees_a_host_through_its_only_socket_but_not_its_tunnels() throws Exception {
-        assertThat(inProfile("ann").call("init").exitCode()).isZero();
+        createProfile("ann");
         Running expose = inProfile("ann").start("expose", "7", "--name", "echo", "--public", "--json");
         expose.firstLine();
 
@@ -147,5 +154,23 @@ class StatusCommandTest {
                 .map(line -> Json.object(line).get("event"))
                 .containsExactly("status");
         expose.stop();
+    }
+
+    @Test
+    @Tag("system")
+    void up_moves_its_socket_to_the_runtime_folder_and_says_why_if_that_of_the_profile_is_unusable() throws Exception {
+        createProfile("ann");
+        Running up = inProfile("ann").start("up", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
+        up.firstLine();
+        Path running = folder.resolve("ann/running.d");
+        Eventually.passes(() -> {
+            // The process restores the folder, possibly between these two steps.
+            Files.move(running, Files.createTempDirectory(folder, "moved").resolve("running.d"));
+            Files.createFile(running);
+        });
+
+        Eventually.passes(
+                () -> assertThat(inProfile("ann").call("status").out()).contains("cannot use this one"));
+        up.stop();
     }
 }
