@@ -41,8 +41,10 @@ final class PathTracker implements HostProtocol {
      */
     void obstructed(PeerId peer, String why) {
         ifPresent(peer, () -> {
-            if (!DirectConnections.exist(Objects.requireNonNull(host), peer)) {
+            ProtocolHost joined = Objects.requireNonNull(host);
+            if (!DirectConnections.exist(joined, peer)) {
                 obstacles.put(peer, why);
+                joined.findProtocol(Liveness.class).ifPresent(liveness -> liveness.onPathsChanged(peer));
             }
         });
     }

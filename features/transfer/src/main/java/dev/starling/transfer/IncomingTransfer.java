@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.host.MessageQueue;
+import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.internal.transfer.wormhole.JsonValues;
 import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.internal.transfer.wormhole.transit.Offer;
@@ -518,9 +519,8 @@ public final class IncomingTransfer implements AutoCloseable {
         // If a transit relay is configured, wait longer so that it can win.
         boolean named =
                 options.relay().isPresent() || !channel.remoteHints().relays().isEmpty();
-        Connection connection = DirectConnection.await(
-                        transfers.peer(), first, DirectConnection.TIMEOUT.multipliedBy(named ? 2 : 1))
-                .orElse(first);
+        Connection connection =
+                DirectConnections.await(transfers.peer(), first, Transfers.DIRECT_WAIT.multipliedBy(named ? 2 : 1));
         if (connection.relayLimit().isPresent()) {
             throw new PeerException(
                     PeerException.Code.UNREACHABLE,

@@ -3,6 +3,7 @@ package dev.starling.transfer;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -99,10 +100,12 @@ final class PieceExchange {
         }
         ProtocolHost host = ProtocolHost.of(peer);
         Connection first = machine.connect(host, from, whole, CONNECT_TIMEOUT);
-        Connection connection = DirectConnection.await(peer, first, DirectConnection.TIMEOUT)
-                .orElseThrow(() -> new PeerException(
-                        PeerException.Code.UNREACHABLE,
-                        from + " is reached only by a relay, so pieces are not fetched from that receiver"));
+        Connection connection = DirectConnections.await(peer, first, Transfers.DIRECT_WAIT);
+        if (connection.relayed()) {
+            throw new PeerException(
+                    PeerException.Code.UNREACHABLE,
+                    from + " is reached only by a relay, so pieces are not fetched from that receiver");
+        }
         try (Stream stream = connection.open(PROTOCOL)) {
             stream.timeout(RESPONSE_TIMEOUT);
             stream.write(ByteBuffer.allocate(PieceReceiver.ID_BYTES + Integer.BYTES)

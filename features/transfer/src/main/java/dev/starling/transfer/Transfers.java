@@ -29,6 +29,9 @@ import java.util.function.UnaryOperator;
  * }</pre>
  */
 public final class Transfers {
+    /** The wait for hole punching before a transfer starts, which suffices to find the port of a symmetric NAT. */
+    static final Duration DIRECT_WAIT = Duration.ofSeconds(6);
+
     static final String PROTOCOL = "/starling/transfer/1.0.0";
     private static final int TICKET_BYTES = 32;
     private static final Duration TICKET_TIMEOUT = Duration.ofSeconds(30);

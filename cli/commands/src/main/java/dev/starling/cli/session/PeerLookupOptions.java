@@ -10,7 +10,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.RelayLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Mixin;
 /** The options for reaching a peer that is known only by its id. */
 public final class PeerLookupOptions {
     private static final Duration DIRECT_WITHIN = Duration.ofSeconds(3);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption(
@@ -72,21 +70,12 @@ public final class PeerLookupOptions {
      * one.
      */
     public static Connection preferUnlimited(HostSession session, Console console, Connection first) {
-        Optional<RelayLimit> limit = first.relayLimit();
-        if (limit.isEmpty()) {
+        if (first.relayLimit().isEmpty()) {
             return first;
         }
-        Duration until = session.world().elapsed().plus(DIRECT_WITHIN);
-        while (session.world().elapsed().compareTo(until) < 0) {
-            Optional<Connection> direct = DirectConnections.oldest(session.peer(), first.remote());
-            if (direct.isPresent()) {
-                return direct.get();
-            }
-            session.stop().check();
-            session.world().sleep(POLL_INTERVAL);
-        }
-        limit.get().nearlyReached().onValue(console::note);
-        return first;
+        Connection best = session.await("connect", () -> DirectConnections.await(session.peer(), first, DIRECT_WITHIN));
+        best.relayLimit().ifPresent(limit -> limit.nearlyReached().onValue(console::note));
+        return best;
     }
 
     private List<IpAddress> known() {

@@ -1,6 +1,7 @@
 package dev.starling.node.rooms;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -14,7 +15,6 @@ final class MemberDialer {
     /** The time allowed for dialing and hole punching before other members are asked to carry the file. */
     private static final Duration HEAD_START = Duration.ofSeconds(6);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Peer peer;
@@ -40,11 +40,11 @@ final class MemberDialer {
         } catch (PeerException unreachable) {
             host.incrementCounter("chat-member-not-dialed");
         }
-        while (isLimited(member) && tunnels.hasHopsTo(member) && nowNs() < headStartEndNs) {
-            host.pending().await(POLL_INTERVAL);
-        }
+        Duration headStartLeft = Duration.ofNanos(headStartEndNs - nowNs());
+        best(member)
+                .ifPresent(first -> DirectConnections.await(peer, first, headStartLeft, () -> !needsTunnel(member)));
         long deadlineNs = nowNs() + timeout.toNanos();
-        if (isLimited(member) && tunnels.hasHopsTo(member)) {
+        if (needsTunnel(member)) {
             tunnels.connect(member, timeout);
         }
         // Right after joining, the members along the route may not know of each other yet.
@@ -56,8 +56,8 @@ final class MemberDialer {
         return best(member);
     }
 
-    private boolean isLimited(PeerId member) {
-        return best(member).flatMap(Connection::relayLimit).isPresent();
+    private boolean needsTunnel(PeerId member) {
+        return best(member).flatMap(Connection::relayLimit).isPresent() && tunnels.hasHopsTo(member);
     }
 
     private Optional<Connection> best(PeerId member) {

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteService {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     /** The wait for hole punching. A stream that is not resumable stays on its connection, so it should not begin on a relay. */
     private static final Duration DIRECT_WAIT = Duration.ofSeconds(3);
@@ -219,7 +218,8 @@ public final class RemoteService {
     private boolean isCurrent(Connection connection) {
         return connection.isOpen()
                 && (grant == null || grant.isOpen())
-                && !(connection.relayed() && direct().isPresent())
+                && !(connection.relayed()
+                        && DirectConnections.preferred(dialer, peerId()).isPresent())
                 && connection
                         .relayLimit()
                         .filter(limit -> limit.nearlyReached().isDone())
@@ -301,23 +301,13 @@ public final class RemoteService {
     }
 
     private Connection preferDirect(Connection first) {
-        if (!first.relayed()) {
-            return first;
-        }
-        Duration wait = first.relayLimit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
-        long endNs = nowNs() + wait.toNanos();
-        while (!DirectConnections.exist(ProtocolHost.of(dialer), peerId()) && first.isOpen() && nowNs() - endNs < 0) {
-            if (first.relayLimit().isEmpty()
-                    && Connectivity.whyRelayed(dialer, first).isPresent()) {
-                break;
-            }
-            host.pending().await(POLL_INTERVAL);
-        }
-        return direct().orElse(first);
-    }
-
-    private Optional<Connection> direct() {
-        return DirectConnections.preferred(dialer, peerId());
+        boolean limited = first.relayLimit().isPresent();
+        return DirectConnections.await(
+                dialer,
+                first,
+                limited ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT,
+                () -> !first.isOpen()
+                        || (!limited && Connectivity.whyRelayed(dialer, first).isPresent()));
     }
 
     private String describeRelay(Connection connection) {

@@ -64,6 +64,8 @@ public final class Liveness implements PathChoice {
         default void punchBeside(HostConnection direct) {}
     }
 
+    private record PathWatch(PeerId peer, Runnable listener) {}
+
     final RecentRtts rtts = new RecentRtts();
     final KnownRoutes routes = new KnownRoutes();
     final RecentFailures failures = new RecentFailures();
@@ -83,6 +85,7 @@ public final class Liveness implements PathChoice {
     private final AddressChanges addressChanges = new AddressChanges();
     private final List<Consumer<HostConnection>> supersededListeners = new CopyOnWriteArrayList<>();
     final List<Consumer<HostConnection>> restoredListeners = new CopyOnWriteArrayList<>();
+    private final List<PathWatch> pathWatches = new CopyOnWriteArrayList<>();
 
     private volatile @Nullable ProtocolHost host;
     private DatagramDriver.@Nullable Watch watch;
@@ -165,6 +168,25 @@ public final class Liveness implements PathChoice {
     public Runnable onRestored(Consumer<HostConnection> listener) {
         restoredListeners.add(listener);
         return () -> restoredListeners.remove(listener);
+    }
+
+    /** Adds a listener for {@link #onPathsChanged}, and returns the task that removes it. May be called from any thread. */
+    Runnable watchPaths(PeerId peer, Runnable listener) {
+        PathWatch added = new PathWatch(peer, listener);
+        pathWatches.add(added);
+        return () -> pathWatches.remove(added);
+    }
+
+    /**
+     * Wakes the callers that wait for a direct connection to a peer, because a connection to it has opened, closed or responded again,
+     * or hole punching has failed.
+     */
+    public void onPathsChanged(PeerId peer) {
+        for (PathWatch one : pathWatches) {
+            if (one.peer().equals(peer)) {
+                one.listener().run();
+            }
+        }
     }
 
     @Override
@@ -383,6 +405,7 @@ public final class Liveness implements PathChoice {
                 suspect(older);
             }
         }
+        onPathsChanged(connection.remote());
     }
 
     /** A connection that has not finished identify cannot be probed, so the relays are probed to test the local path. */
@@ -418,6 +441,7 @@ public final class Liveness implements PathChoice {
     @Override
     public void disconnected(PeerId peer) {
         Optional.ofNullable(peers.get(peer)).ifPresent(monitor -> monitor.submit(null));
+        onPathsChanged(peer);
     }
 
     @Override
@@ -428,6 +452,7 @@ public final class Liveness implements PathChoice {
     @Override
     public void end() {
         ended = true;
+        pathWatches.forEach(one -> one.listener().run());
         if (watch != null) {
             watch.close();
         }

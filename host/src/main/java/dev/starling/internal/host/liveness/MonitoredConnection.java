@@ -166,6 +166,8 @@ final class MonitoredConnection {
         traffic.silent(next.isSilent());
         if (next.isSilent() && !before.isSilent()) {
             liveness.onSilent(connection);
+        } else if (before.isSilent() && !next.isSilent()) {
+            liveness.onPathsChanged(connection.remote());
         }
         if (next == Verdict.REPLACED) {
             liveness.onReplaced(connection);
