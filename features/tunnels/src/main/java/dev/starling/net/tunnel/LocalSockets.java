@@ -1,6 +1,7 @@
 package dev.starling.net.tunnel;
 
 import dev.starling.internal.host.errno.Errno;
+import dev.starling.internal.sockets.udp.UdpChannels;
 import dev.starling.internal.store.disk.SocketPaths;
 import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.peer.PeerException;
@@ -153,10 +154,11 @@ final class LocalSockets {
      *
      * @throws PeerException with {@code CANNOT_BIND}
      */
-    static DatagramChannel bindUdp(TunnelAddress local) {
+    static ForwardedPort bindUdp(TunnelAddress local) {
         try {
-            SocketAddress address = resolve(local).getFirst();
-            return openUdp(address, channel -> channel.bind(address));
+            return new ForwardedPort((InetSocketAddress) resolve(local).getFirst(), UDP_BUFFER_BYTES);
+        } catch (UnsupportedOperationException e) {
+            throw cannotBind(local, noIpv6(e));
         } catch (IOException e) {
             throw cannotBind(local, e);
         }
@@ -164,28 +166,15 @@ final class LocalSockets {
 
     /** Returns a non-blocking UDP socket that receives only from the target. */
     static DatagramChannel connectUdp(SocketAddress target) throws IOException {
-        return openUdp(target, channel -> channel.connect(target).configureBlocking(false));
-    }
-
-    private interface UdpSetup {
-        void apply(DatagramChannel channel) throws IOException;
-    }
-
-    private static DatagramChannel openUdp(SocketAddress address, UdpSetup setup) throws IOException {
-        DatagramChannel channel;
         try {
-            channel = DatagramChannel.open(family(address));
+            return UdpChannels.connect((InetSocketAddress) target, UDP_BUFFER_BYTES);
         } catch (UnsupportedOperationException e) {
-            throw new IOException("this machine has no IPv6", e);
+            throw noIpv6(e);
         }
-        try {
-            channel.setOption(StandardSocketOptions.SO_RCVBUF, UDP_BUFFER_BYTES);
-            setup.apply(channel);
-            return channel;
-        } catch (IOException e) {
-            close(channel);
-            throw e;
-        }
+    }
+
+    private static IOException noIpv6(UnsupportedOperationException cause) {
+        return new IOException("this machine has no IPv6", cause);
     }
 
     private static StandardProtocolFamily family(SocketAddress address) {

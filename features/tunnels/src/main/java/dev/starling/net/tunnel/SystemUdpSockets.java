@@ -12,14 +12,8 @@ import java.util.List;
 /** The operating system's UDP sockets. */
 final class SystemUdpSockets implements UdpSockets {
     @Override
-    public Port bind(TunnelAddress local) throws IOException {
-        DatagramChannel channel = LocalSockets.bindUdp(local);
-        try {
-            return new UdpPort(channel);
-        } catch (IOException e) {
-            LocalSockets.close(channel);
-            throw e;
-        }
+    public Port bind(TunnelAddress local) {
+        return LocalSockets.bindUdp(local);
     }
 
     @Override

@@ -10,24 +10,24 @@ import org.jspecify.annotations.Nullable;
 /** The sessions of the local addresses that send to one forwarded UDP port. The least recently used one is replaced. Thread-safe. */
 final class UdpClients {
     private static final class Client {
-        final UdpPort.Flow address;
+        final UdpSockets.Flow address;
         /** The time of the last request or keep-alive. */
         long refreshedNs;
 
-        Client(UdpPort.Flow address) {
+        Client(UdpSockets.Flow address) {
             this.address = address;
         }
     }
 
     private final UdpTunnels tunnels;
-    private final SequencedMap<UdpPort.Flow, Integer> sessions = new LinkedHashMap<>();
+    private final SequencedMap<UdpSockets.Flow, Integer> sessions = new LinkedHashMap<>();
     private final Map<Integer, Client> clients = new HashMap<>();
 
     UdpClients(UdpTunnels tunnels) {
         this.tunnels = tunnels;
     }
 
-    synchronized int sessionOf(UdpPort.Flow client) {
+    synchronized int sessionOf(UdpSockets.Flow client) {
         Integer session = sessions.get(client);
         if (session == null) {
             if (sessions.size() == UdpTunnels.SESSIONS_PER_CALLER) {
@@ -40,7 +40,7 @@ final class UdpClients {
         return session;
     }
 
-    synchronized UdpPort.@Nullable Flow addressOf(int session) {
+    synchronized UdpSockets.@Nullable Flow addressOf(int session) {
         Client client = clients.get(session);
         if (client == null) {
             return null;

@@ -98,7 +98,7 @@ final class UdpForwarder implements Forwarder {
         return (usedNs + tunnels.sessionTimeoutNs() - tunnels.nowNs()) / 1_000_000;
     }
 
-    private void onRequest(UdpPort.Flow flow, ByteBuffer payload) {
+    private void onRequest(UdpSockets.Flow flow, ByteBuffer payload) {
         usedNs = tunnels.nowNs();
         held.add(
                 new UdpPacket(UdpPacket.Type.REQUEST, clients.sessionOf(flow), service.name(), payload),
@@ -154,7 +154,7 @@ final class UdpForwarder implements Forwarder {
 
     /** Handles a packet from the service's peer, or returns false if its session is not one of this tunnel. */
     boolean onResponse(UdpPacket packet) {
-        UdpPort.Flow client = clients.addressOf(packet.session());
+        UdpSockets.Flow client = clients.addressOf(packet.session());
         UdpConnection current = connection;
         if (client == null || current == null) {
             return false;

@@ -1,5 +1,7 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -7,16 +9,22 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The local sockets of UDP tunnels, and the threads that wait for them. A simulation test replaces {@link SystemUdpSockets}. */
 interface UdpSockets {
-    /** The local port of a forwarder. {@link UdpPort} documents these methods. */
+    /** A client's socket, and the local address to which it sends, if the port knows that. */
+    record Flow(Endpoint client, @Nullable IpAddress destination) {}
+
+    /** The local port of a forwarder. */
     interface Port extends Closeable {
         TunnelAddress address();
 
-        void receive(long timeoutMs, BiConsumer<UdpPort.Flow, ByteBuffer> sink) throws IOException;
+        /** Waits for datagrams, without a limit if the timeout is 0, and passes on those that have arrived. */
+        void receive(long timeoutMs, BiConsumer<Flow, ByteBuffer> sink) throws IOException;
 
-        boolean send(ByteBuffer payload, UdpPort.Flow to);
+        /** Sends a datagram without blocking, and returns false if it was dropped. */
+        boolean send(ByteBuffer payload, Flow to);
 
         boolean isOpen();
     }

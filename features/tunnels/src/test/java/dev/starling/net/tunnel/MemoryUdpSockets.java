@@ -1,5 +1,6 @@
 package dev.starling.net.tunnel;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -53,7 +54,8 @@ public final class MemoryUdpSockets implements UdpSockets {
     /** Sends a client's datagram to the port that was forwarded last. */
     public void sendFrom(int clientPort, byte[] payload) {
         MemoryPort to = Objects.requireNonNull(port);
-        to.requests.add(Map.entry(new UdpPort.Flow(loopback(clientPort), LOOPBACK), ByteBuffer.wrap(payload)));
+        to.requests.add(
+                Map.entry(new UdpSockets.Flow(new Endpoint(LOOPBACK, clientPort), LOOPBACK), ByteBuffer.wrap(payload)));
         to.wakeup();
     }
 
@@ -123,7 +125,7 @@ public final class MemoryUdpSockets implements UdpSockets {
     }
 
     private final class MemoryPort extends Waiter implements Port {
-        final Queue<Map.Entry<UdpPort.Flow, ByteBuffer>> requests = new ArrayDeque<>();
+        final Queue<Map.Entry<UdpSockets.Flow, ByteBuffer>> requests = new ArrayDeque<>();
         private final TunnelAddress address;
 
         MemoryPort(TunnelAddress address) {
@@ -136,18 +138,18 @@ public final class MemoryUdpSockets implements UdpSockets {
         }
 
         @Override
-        public void receive(long timeoutMs, BiConsumer<UdpPort.Flow, ByteBuffer> sink) {
+        public void receive(long timeoutMs, BiConsumer<UdpSockets.Flow, ByteBuffer> sink) {
             await(timeoutMs);
             while (isOpen() && !requests.isEmpty()) {
-                Map.Entry<UdpPort.Flow, ByteBuffer> request = requests.remove();
+                Map.Entry<UdpSockets.Flow, ByteBuffer> request = requests.remove();
                 sink.accept(request.getKey(), request.getValue());
             }
         }
 
         @Override
-        public boolean send(ByteBuffer payload, UdpPort.Flow to) {
+        public boolean send(ByteBuffer payload, UdpSockets.Flow to) {
             if (isOpen()) {
-                deliveries.accept((InetSocketAddress) to.client(), copy(payload));
+                deliveries.accept(loopback(to.client().port()), copy(payload));
             }
             return isOpen();
         }

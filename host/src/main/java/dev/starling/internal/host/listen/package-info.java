@@ -1,4 +1,4 @@
-/** Listeners that a peer opens where it can, such as QUIC and IPv6 beside TCP. */
+/** UDP ports, and the listeners that a peer opens where it can, such as QUIC and IPv6 beside TCP. */
 @NullMarked
 package dev.starling.internal.host.listen;
 

@@ -2,6 +2,7 @@ package dev.starling.internal.host.quic;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.flow.ListenIp;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.quic.Qlog;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.LinkLoop;

@@ -6,6 +6,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.driver.LoopEnv;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.transport.ConnectionAcceptor;

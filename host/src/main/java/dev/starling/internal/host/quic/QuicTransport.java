@@ -157,7 +157,9 @@ public final class QuicTransport implements ConnectionTransport {
 
     private Optional<QuicSocket> find(QuicAddress to, boolean listening) {
         return sockets.stream()
-                .filter(socket -> socket.isListening() == listening && !socket.isRetiring() && socket.port.routeTo(to))
+                .filter(socket -> socket.isListening() == listening
+                        && !socket.isRetiring()
+                        && socket.port.routeTo(to.endpoint(), to.zone()))
                 .findFirst();
     }
 
@@ -174,7 +176,7 @@ public final class QuicTransport implements ConnectionTransport {
                 .orElseGet(() -> to.wildcard(port));
         QuicSocket socket = bind(local, null);
         try {
-            if (socket.port.routeTo(to)) {
+            if (socket.port.routeTo(to.endpoint(), to.zone())) {
                 return socket;
             }
             throw new PeerException(PeerException.Code.UNREACHABLE, "this machine has no route to it");

@@ -2,10 +2,10 @@ package dev.starling.internal.simulator.link;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.host.quic.QuicAddress;
 import dev.starling.internal.host.quic.QuicEnvironment;
 import dev.starling.internal.host.quic.QuicTransport;
-import dev.starling.internal.host.quic.UdpPort;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.starling.internal.simulator.link;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.host.quic.QuicAddress;
-import dev.starling.internal.host.quic.UdpPort;
 import dev.starling.internal.simulator.time.SimEvent;
 import dev.starling.peer.PeerException;
 import java.util.Arrays;
@@ -71,7 +71,7 @@ final class SimUdpPort implements UdpPort {
     }
 
     @Override
-    public boolean routeTo(QuicAddress to) {
+    public boolean routeTo(Endpoint to, String zone) {
         boolean onLoopback = socket.local().ip().isLoopback();
         return to.ip().isLoopback() ? wildcard || onLoopback : to.ip().v4() && !onLoopback;
     }

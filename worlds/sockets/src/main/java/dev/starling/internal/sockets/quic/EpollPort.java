@@ -2,9 +2,9 @@ package dev.starling.internal.sockets.quic;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.quic.QuicEnvironment;
 import dev.starling.internal.http.netty.SocketBuffers;
 import dev.starling.internal.sockets.loop.NettyTransport;
+import dev.starling.internal.sockets.udp.ChannelPort;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
@@ -38,20 +38,23 @@ final class EpollPort extends ChannelPort {
     private static final int SO_RCVBUFFORCE = 33;
 
     private final DatagramChannel channel;
+    private final SocketEnvironment environment;
     private final boolean forbidsFragmentation;
     private final boolean cappedBuffers;
-    private final SingleBufferAllocator reads = new SingleBufferAllocator(COALESCED_BYTES_MAX, READS_PER_BURST);
+    private final SingleBufferAllocator reads =
+            new SingleBufferAllocator(COALESCED_BYTES_MAX, SocketEnvironment.READS_PER_BURST);
 
     /** Takes over a bound channel before its first read. */
-    EpollPort(DatagramChannel channel, Receiver receiver, QuicEnvironment environment) {
+    EpollPort(DatagramChannel channel, int bufferBytes, Receiver receiver, SocketEnvironment environment) {
         super(channel.localAddress(), receiver, environment);
         this.channel = channel;
+        this.environment = environment;
         channel.config()
                 .setAllocator(SocketBuffers.pool())
                 .setRecvByteBufAllocator(reads)
-                .setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BUFFER_BYTES, SOCKET_BUFFER_BYTES));
-        boolean receiveBuffer = enlarge(ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE);
-        boolean sendBuffer = enlarge(ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE);
+                .setWriteBufferWaterMark(new WriteBufferWaterMark(bufferBytes, bufferBytes));
+        boolean receiveBuffer = enlarge(ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE, bufferBytes);
+        boolean sendBuffer = enlarge(ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE, bufferBytes);
         cappedBuffers = !receiveBuffer || !sendBuffer;
         boolean offload = QuicSwitch.isOffloadOn();
         setIfSupported(EpollChannelOption.UDP_GRO, offload);
@@ -65,17 +68,20 @@ final class EpollPort extends ChannelPort {
     }
 
     /** Enlarges a socket buffer, and returns whether that succeeded. Linux caps it silently, unless a privileged process forces it. */
-    private boolean enlarge(ChannelOption<Integer> size, int forcingOption) {
-        return setIfSupported(size, SOCKET_BUFFER_BYTES)
-                && (channel.config().getOption(size) >= SOCKET_BUFFER_BYTES
+    private boolean enlarge(ChannelOption<Integer> size, int forcingOption, int bufferBytes) {
+        return setIfSupported(size, bufferBytes)
+                && (channel.config().getOption(size) >= bufferBytes
                         || setIfSupported(
-                                new IntegerUnixChannelOption(size + "FORCE", SOL_SOCKET, forcingOption),
-                                SOCKET_BUFFER_BYTES));
+                                new IntegerUnixChannelOption(size + "FORCE", SOL_SOCKET, forcingOption), bufferBytes));
     }
 
-    /** Binds a socket as {@link SocketEnvironment#bindPort} describes. Netty also throws {@link IOException} without declaring it. */
+    /** Binds a socket as {@link SocketEnvironment#bindSocket} describes. Netty also throws {@link IOException} without declaring it. */
     static ChannelPort bind(
-            InetSocketAddress address, boolean shared, Receiver receiver, SocketEnvironment environment) {
+            InetSocketAddress address,
+            int bufferBytes,
+            boolean shared,
+            Receiver receiver,
+            SocketEnvironment environment) {
         SocketProtocolFamily family =
                 address.getAddress() instanceof Inet4Address ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
         DatagramChannel channel = NettyTransport.EPOLL.restrictTo(family, new EpollDatagramChannel(family));
@@ -90,7 +96,7 @@ final class EpollPort extends ChannelPort {
             if (shared) {
                 channel.config().setOption(UnixChannelOption.SO_REUSEPORT, false);
             }
-            return new EpollPort(channel, receiver, environment);
+            return new EpollPort(channel, bufferBytes, receiver, environment);
         } catch (Exception e) {
             channel.close();
             throw e;
@@ -98,7 +104,7 @@ final class EpollPort extends ChannelPort {
     }
 
     @Override
-    void sharePort(boolean shared) {
+    protected void sharePort(boolean shared) {
         channel.config().setOption(UnixChannelOption.SO_REUSEPORT, shared);
     }
 
@@ -128,7 +134,7 @@ final class EpollPort extends ChannelPort {
             return;
         }
         ByteBuf content = channel.alloc().directBuffer(length).writeBytes(batch, 0, length);
-        InetSocketAddress remote = addresses.socketAddress(to);
+        InetSocketAddress remote = socketAddress(to);
         channel.writeAndFlush(
                 length > segmentBytes
                         ? new SegmentedDatagramPacket(content, segmentBytes, remote)
@@ -136,7 +142,7 @@ final class EpollPort extends ChannelPort {
     }
 
     @Override
-    void closeSocket() {
+    protected void closeSocket() {
         channel.close();
     }
 
@@ -147,7 +153,7 @@ final class EpollPort extends ChannelPort {
             int length = Math.min(datagram.length, packet.content().readableBytes());
             packet.content().readBytes(datagram, 0, length);
             packet.release();
-            deliver(packet.sender(), length);
+            deliver(packet.sender(), destination, length);
         }
 
         @Override
@@ -157,13 +163,17 @@ final class EpollPort extends ChannelPort {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            onReadFailed(cause);
+            if (cause instanceof IOException) {
+                receiver.readFailed();
+            } else {
+                environment.failed("error on the QUIC socket at " + local(), cause);
+            }
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             reads.release();
-            onSocketClosed();
+            onSocketClosed(environment::failed);
         }
     }
 }

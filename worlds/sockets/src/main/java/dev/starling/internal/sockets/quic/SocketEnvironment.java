@@ -4,17 +4,22 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.host.flow.ListenIp;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.host.quic.QuicAddress;
 import dev.starling.internal.host.quic.QuicEnvironment;
 import dev.starling.internal.host.quic.QuicTransport;
-import dev.starling.internal.host.quic.UdpPort;
 import dev.starling.internal.http.address.SocketAddresses;
 import dev.starling.internal.quic.Qlog;
+import dev.starling.internal.quic.QuicConfig;
 import dev.starling.internal.sockets.loop.ClosedPorts;
 import dev.starling.internal.sockets.loop.DriverLoop;
 import dev.starling.internal.sockets.socket.BindErrors;
 import dev.starling.internal.sockets.tcp.LinkFault;
 import dev.starling.internal.sockets.tcp.SocketLinkDriver;
+import dev.starling.internal.sockets.udp.ChannelPort;
+import dev.starling.internal.sockets.udp.SourceRoutes;
+import dev.starling.internal.sockets.udp.UdpPorts;
+import dev.starling.internal.sockets.udp.ZonedAddresses;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.LinkLoop;
 import io.netty.channel.ChannelException;
@@ -31,7 +36,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the QUIC transport of a real peer its sockets, and one of the world's event loops. */
-public final class SocketEnvironment implements QuicEnvironment {
+public final class SocketEnvironment extends UdpPorts implements QuicEnvironment {
+    static final int SOCKET_BUFFER_BYTES = 4 << 20;
+    static final int READS_PER_BURST = 32;
+
     private final SocketLinkDriver links;
     private final ListenIp listenIp;
     private final DriverLoop loop;
@@ -45,6 +53,7 @@ public final class SocketEnvironment implements QuicEnvironment {
     }
 
     public SocketEnvironment(SocketLinkDriver links, ListenIp listenIp) {
+        super(QuicConfig.RECEIVE_BYTES_MAX, READS_PER_BURST);
         this.links = links;
         this.listenIp = listenIp;
         loop = links.next();
@@ -130,21 +139,25 @@ public final class SocketEnvironment implements QuicEnvironment {
 
     /** Binds a socket of its own. */
     UdpPort open(QuicAddress local, UdpPort.Receiver receiver) {
-        return local.ip().isWildcard() && receiver.isListening()
-                ? new WildcardListener(local, !local.ip().v4() && links.hasDualStackSockets(), receiver, this)
-                : bindPort(local, false, receiver);
-    }
-
-    /** Binds one socket. If it is {@code shared}, its port may be that of another one for which {@link ChannelPort#sharePort} holds. */
-    ChannelPort bindPort(QuicAddress local, boolean shared, UdpPort.Receiver receiver) {
-        InetSocketAddress address = ZonedAddresses.resolve(local);
+        InetSocketAddress address = ZonedAddresses.resolve(local.endpoint(), local.zone());
         try {
-            return io().isIoType(NioIoHandler.class)
-                    ? NioPort.bind(address, shared, receiver, this)
-                    : EpollPort.bind(address, shared, receiver, this);
+            return open(address, SOCKET_BUFFER_BYTES, receiver);
         } catch (IOException | RuntimeException e) {
             throw cannotBind(local, e);
         }
+    }
+
+    @Override
+    protected ChannelPort bindSocket(
+            InetSocketAddress local, int bufferBytes, boolean shared, UdpPort.Receiver receiver) throws IOException {
+        return io().isIoType(NioIoHandler.class)
+                ? NettyNioPort.bind(local, bufferBytes, shared, receiver, this)
+                : EpollPort.bind(local, bufferBytes, shared, receiver, this);
+    }
+
+    @Override
+    protected void execute(Runnable task) {
+        loop.execute(task);
     }
 
     IoEventLoop io() {

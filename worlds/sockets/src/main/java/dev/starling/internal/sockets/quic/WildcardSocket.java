@@ -2,8 +2,8 @@ package dev.starling.internal.sockets.quic;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.host.quic.QuicAddress;
-import dev.starling.internal.host.quic.UdpPort;
 import dev.starling.internal.http.address.InterfaceAddresses;
 import dev.starling.peer.PeerException;
 import java.util.List;
@@ -127,8 +127,8 @@ final class WildcardSocket implements UdpPort.Receiver {
         }
 
         @Override
-        public boolean routeTo(QuicAddress to) {
-            return local.ip().v4() ? to.ip().v4() : socket.routeTo(to);
+        public boolean routeTo(Endpoint to, String zone) {
+            return local.ip().v4() ? to.ip().v4() : socket.routeTo(to, zone);
         }
 
         /** macOS cannot set the don't-fragment bit for the IPv4 packets of a dual-stack socket. */

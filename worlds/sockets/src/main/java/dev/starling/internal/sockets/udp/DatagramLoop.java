@@ -3,18 +3,14 @@ package dev.starling.internal.sockets.udp;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
-import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.internal.core.util.Triage;
-import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.internal.host.platform.Uninterruptibly;
 import dev.starling.internal.sockets.socket.BindErrors;
 import dev.starling.internal.sockets.socket.LoopThreads;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -48,10 +44,10 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     private final String name;
     private final LoopOptions options;
     private final WorldClock clock;
-    private final UdpCounters counts = new UdpCounters();
-    private final Selector selector;
+    private final SelectorPorts ports;
+    private final UdpCounters counts;
     private final SocketTable sockets;
-    private final List<UdpSocket> initialSockets = new ArrayList<>();
+    private final List<Endpoint> initialSockets = new ArrayList<>();
     private final LoopQueue<C> queue;
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicBoolean begun = new AtomicBoolean();
@@ -69,15 +65,16 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         this.options = options;
         this.clock = clock;
         queue = new LoopQueue<>(options.commands(), options.tasks());
-        selector = Selector.open();
-        sockets = new SocketTable(selector, options, counts);
+        ports = new SelectorPorts(options.datagramBytesMax(), options.datagramsPerSocketAndRound());
+        counts = ports.counts;
+        sockets = new SocketTable(ports, options);
     }
 
-    private void bind(Endpoint listen) {
+    private void bind(Endpoint listen, boolean server) {
         try {
             int number = initialSockets.size();
             int bufferBytes = number == MAIN ? options.mainBufferBytes() : options.otherBufferBytes();
-            initialSockets.add(sockets.open(number, listen, bufferBytes));
+            initialSockets.add(sockets.open(number, listen, bufferBytes, server));
         } catch (IOException | RuntimeException e) {
             release();
             throw BindErrors.udp(listen, e);
@@ -86,7 +83,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     /** Binds a main socket, and a probe socket on any port of the same address. */
     public static <C, E> DatagramLoop<C, E> open(String name, Endpoint listen, LoopOptions options, WorldClock clock) {
-        return open(name, List.of(listen, new Endpoint(listen.ip(), 0)), options, clock);
+        return open(name, List.of(listen, new Endpoint(listen.ip(), 0)), /* server= */ false, options, clock);
     }
 
     /**
@@ -94,17 +91,18 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
      *
      * @param name the thread's name
      * @param listen the local endpoints, with port 0 for any; the first socket gets the largest buffers
+     * @param server whether they send to each client from the address that the client has used
      * @throws PeerException with CANNOT_BIND, the reason and advice
      */
     public static <C, E> DatagramLoop<C, E> open(
-            String name, List<Endpoint> listen, LoopOptions options, WorldClock clock) {
+            String name, List<Endpoint> listen, boolean server, LoopOptions options, WorldClock clock) {
         DatagramLoop<C, E> loop;
         try {
             loop = new DatagramLoop<>(name, options, clock);
         } catch (IOException | RuntimeException e) {
             throw BindErrors.udp(listen.isEmpty() ? ANY : listen.getFirst(), e);
         }
-        listen.forEach(loop::bind);
+        listen.forEach(local -> loop.bind(local, server));
         return loop;
     }
 
@@ -169,7 +167,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     /** Returns the local endpoint of an initial socket. */
     public Endpoint local(int socket) {
-        return initialSockets.get(socket).local();
+        return initialSockets.get(socket);
     }
 
     /**
@@ -191,7 +189,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     /** Returns the counts of datagrams, bytes and drops. Thread-safe. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = counts.byName();
-        OptionalLong kernel = KernelDrops.of(sockets.locals());
+        OptionalLong kernel = KernelDrops.of(ports.locals());
         if (kernel.isPresent()) {
             all.put(UdpCounter.KERNEL_DROPS, kernel.getAsLong());
         }
@@ -209,7 +207,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             end();
             return;
         }
-        selector.wakeup();
+        ports.wakeup();
         if (!isLoopThread()) {
             Uninterruptibly.await(ended::await);
         }
@@ -217,7 +215,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     private void wake() {
         if (woken.compareAndSet(false, true)) {
-            selector.wakeup();
+            ports.wakeup();
         }
     }
 
@@ -233,15 +231,12 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             MachineRunner<C, E> run = new MachineRunner<>(machine, events, sockets, base, options, counts, clock);
             running = run;
             backlog = machine instanceof Triage triage ? new ReceiveBacklog(triage, run, counts) : null;
-            if (machine instanceof DatagramServer) {
-                initialSockets.forEach(sockets::serveClients);
-            }
-            for (UdpSocket socket : initialSockets) {
-                run.feed(new DatagramInput.SocketOpened<>(socket.number(), socket.local()));
+            for (int socket = 0; socket < initialSockets.size(); socket++) {
+                run.feed(new DatagramInput.SocketOpened<>(socket, local(socket)));
             }
             onStart.run();
             started.countDown();
-            List<UdpSocket> ready = new ArrayList<>();
+            List<NioPort> ready = new ArrayList<>();
             while (!closing) {
                 iterate(run, ready);
             }
@@ -258,17 +253,18 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
     }
 
-    private void iterate(MachineRunner<C, E> run, List<UdpSocket> ready) throws IOException {
+    private void iterate(MachineRunner<C, E> run, List<NioPort> ready) throws IOException {
         sockets.flush();
-        select(run, ready);
+        ports.select(queue.isEmpty() && !isBehind() ? run.idleNs() : 0, ready);
+        // Clears any interrupt, which would make every later select return at once.
+        Thread.interrupted();
         woken.set(false);
         for (int i = 0; i < options.queuedPerRound() && work(run); i++) {
             // Runs until the queue is empty or the sockets have their turn.
         }
-        for (UdpSocket socket : ready) {
+        for (NioPort socket : ready) {
             receive(socket, run);
         }
-        ready.clear();
         if (backlog != null) {
             backlog.drain(options.datagramsPerSocketAndRound());
         }
@@ -276,7 +272,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         run.tick();
     }
 
-    private void receive(UdpSocket socket, MachineRunner<C, E> run) {
+    private void receive(NioPort socket, MachineRunner<C, E> run) {
         boolean more = isBehind() || sockets.receive(socket, run);
         for (int i = 0; more && backlog != null && i < READ_AHEAD; i++) {
             more = sockets.receive(socket, backlog);
@@ -298,21 +294,6 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         return true;
     }
 
-    private void select(MachineRunner<C, E> run, List<UdpSocket> ready) throws IOException {
-        long idleNs = queue.isEmpty() && !isBehind() ? run.idleNs() : 0;
-        Consumer<SelectionKey> collect = key -> ready.add((UdpSocket) key.attachment());
-        if (idleNs == 0) {
-            selector.selectNow(collect);
-        } else if (idleNs == Env.NEVER) {
-            selector.select(collect);
-        } else {
-            // Rounds up, because a selector counts milliseconds and a tick must not be early.
-            selector.select(collect, (idleNs + 999_999) / 1_000_000);
-        }
-        // Clears any interrupt, which would make every later select return at once.
-        Thread.interrupted();
-    }
-
     private void drainCommands(MachineRunner<C, E> run) {
         long until = clock.nowNs() + options.drainTimeoutNs();
         for (int left = options.commands(); left > 0 && clock.nowNs() < until && work(run); left--) {
@@ -328,10 +309,6 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     private void release() {
         sockets.closeAll();
-        try {
-            selector.close();
-        } catch (IOException nothingLeftToClose) {
-            // The descriptors are released in any case.
-        }
+        ports.close();
     }
 }

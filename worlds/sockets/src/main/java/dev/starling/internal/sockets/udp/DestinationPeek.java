@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the IPv4 destination of a socket's next datagram without consuming it, through {@code IP_RECVORIGDSTADDR} (ip(7)). It works on
- * 64-bit Linux with native access. Not thread-safe. It must not be used after the socket is closed, because the descriptor is reused.
+ * 64-bit Linux with native access. This class is thread-safe.
  */
 final class DestinationPeek {
     private static final int SOL_IP = 0;
@@ -39,7 +39,7 @@ final class DestinationPeek {
     }
 
     /** Returns empty if no IPv4 datagram is next, or on other systems. The first call links the C functions. */
-    Optional<IpAddress> next() {
+    synchronized Optional<IpAddress> next() {
         try {
             if (!linked) {
                 linked = true;
@@ -59,6 +59,12 @@ final class DestinationPeek {
         byte[] address = new byte[Integer.BYTES];
         message.get(SIN_ADDR_AT, address);
         return Optional.of(IpAddress.of(address));
+    }
+
+    /** Call this before the socket is closed, because the system reuses its descriptor. */
+    synchronized void close() {
+        linked = true;
+        recvmsg = null;
     }
 
     private @Nullable MethodHandle link() throws Throwable {

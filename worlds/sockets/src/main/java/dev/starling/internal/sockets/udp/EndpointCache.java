@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the JDK's socket addresses and endpoints without allocating for frequent peers. Each direction has a
- * direct-mapped cache. Not thread-safe.
+ * direct-mapped cache. One thread at a time may use each direction.
  */
-public final class EndpointCache {
+final class EndpointCache {
     private static final int SLOTS = 256;
 
     private final @Nullable InetSocketAddress[] sources = new @Nullable InetSocketAddress[SLOTS];
@@ -18,7 +18,7 @@ public final class EndpointCache {
     private final @Nullable Endpoint[] targets = new @Nullable Endpoint[SLOTS];
     private final @Nullable InetSocketAddress[] targetAddresses = new @Nullable InetSocketAddress[SLOTS];
 
-    public Endpoint endpoint(InetSocketAddress address) {
+    Endpoint endpoint(InetSocketAddress address) {
         int slot = slot(address.hashCode());
         Endpoint known = sourceEndpoints[slot];
         if (known != null && address.equals(sources[slot])) {
@@ -30,7 +30,7 @@ public final class EndpointCache {
         return made;
     }
 
-    public InetSocketAddress address(Endpoint endpoint) {
+    InetSocketAddress address(Endpoint endpoint) {
         int slot = slot(endpoint.hashCode());
         InetSocketAddress known = targetAddresses[slot];
         if (known != null && endpoint.equals(targets[slot])) {

@@ -106,7 +106,10 @@ final class MachineRunner<C, E> implements SocketTable.Sink {
     }
 
     private DatagramInput<C> open(int number, int port) {
-        return opened(number, () -> sockets.open(number, new Endpoint(base.ip(), port), options.otherBufferBytes()));
+        return opened(
+                number,
+                () -> sockets.open(
+                        number, new Endpoint(base.ip(), port), options.otherBufferBytes(), /* listening= */ false));
     }
 
     /** Joins a multicast group. The result is queued like that of {@link DatagramOutput.OpenSocket}. */
@@ -115,12 +118,12 @@ final class MachineRunner<C, E> implements SocketTable.Sink {
     }
 
     private interface Opening {
-        UdpSocket open() throws IOException;
+        Endpoint open() throws IOException;
     }
 
     private DatagramInput<C> opened(int number, Opening opening) {
         try {
-            return new DatagramInput.SocketOpened<>(number, opening.open().local());
+            return new DatagramInput.SocketOpened<>(number, opening.open());
         } catch (IOException e) {
             counts.add(UdpCounter.SOCKET_FAILED);
             return new DatagramInput.SocketFailed<>(number, Errno.describe(e));

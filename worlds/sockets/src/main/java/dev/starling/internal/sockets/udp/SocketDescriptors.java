@@ -10,20 +10,25 @@ import java.util.OptionalInt;
 
 /** Finds the file descriptor of a UDP socket on Linux, for the calls that the JDK does not offer. */
 final class SocketDescriptors {
+    private static final String DESCRIPTORS = "/proc/self/fd";
     private static final int INODE_COLUMN = 9;
 
     private SocketDescriptors() {}
+
+    static boolean areAccessible() {
+        return ForeignFunctions.isAvailable() && Files.isDirectory(Path.of(DESCRIPTORS));
+    }
 
     /**
      * Finds the socket that is bound to an endpoint, which takes up to 100 ms. Returns empty on other systems, on JDK
      * 21, and without {@code --enable-native-access}.
      */
     static OptionalInt find(Endpoint local) {
-        if (!ForeignFunctions.isAvailable()) {
+        if (!areAccessible()) {
             return OptionalInt.empty();
         }
         String address = KernelDrops.hex(local);
-        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of(DESCRIPTORS))) {
             List<String> bound =
                     Files.readAllLines(Path.of("/proc/self/net", local.ip().v4() ? "udp" : "udp6")).stream()
                             .map(line -> line.trim().split(" +"))

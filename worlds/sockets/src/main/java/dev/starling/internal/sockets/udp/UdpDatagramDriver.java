@@ -51,10 +51,11 @@ public final class UdpDatagramDriver implements DatagramDriver {
     public <C, E> DatagramRun<C> open(DatagramJob<C, E> job) {
         refuseIfClosed();
         LoopOptions options = LoopOptions.DEFAULT.datagramBytesMax(job.datagramBytesMax());
-        if (job.machine() instanceof DatagramServer) {
+        boolean server = job.machine() instanceof DatagramServer;
+        if (server) {
             options = options.sockets(Integer.MAX_VALUE);
         }
-        Run<C, E> run = new Run<>(job, DatagramLoop.open("starling-" + job.name(), job.sockets(), options, clock));
+        Run<C, E> run = new Run<>(job, DatagramLoop.open("starling-" + job.name(), job.sockets(), server, options, clock));
         runs.add(run);
         if (closed) {
             run.close();

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.quic.UdpPort;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.sockets.tcp.IoLoops;
 import dev.starling.internal.sockets.tcp.LinkOptions;
 import dev.starling.internal.sockets.tcp.SocketLinkDriver;
+import dev.starling.internal.sockets.udp.ChannelPort;
+import dev.starling.internal.sockets.udp.UdpChannels;
 import dev.starling.internal.sockets.udp.WorldClock;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -20,7 +22,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(booleans = {true, false})
 final class ChannelPortTest implements UdpPort.Receiver {
+    private static final int BUFFER_BYTES = SocketEnvironment.SOCKET_BUFFER_BYTES;
     private static final int IP_PMTUDISC_PROBE = 3;
 
     private final IoLoops loops;
@@ -57,8 +59,7 @@ final class ChannelPortTest implements UdpPort.Receiver {
         links = loops.driver();
         environment = new SocketEnvironment(links);
         if (links.hasDualStackSockets()) {
-            jdkChannel = java.nio.channels.DatagramChannel.open(StandardProtocolFamily.INET)
-                    .bind(new InetSocketAddress("127.0.0.1", 0));
+            jdkChannel = UdpChannels.bind(new InetSocketAddress("127.0.0.1", 0), BUFFER_BYTES, false);
         } else {
             channel = new EpollDatagramChannel(SocketProtocolFamily.INET);
             links.next().io().register(channel).sync();
@@ -85,8 +86,8 @@ final class ChannelPortTest implements UdpPort.Receiver {
         return environment.call(() -> {
             try {
                 return channel == null
-                        ? new NioPort(jdkChannel, this, environment)
-                        : new EpollPort(channel, this, environment);
+                        ? new NettyNioPort(jdkChannel, BUFFER_BYTES, this, environment)
+                        : new EpollPort(channel, BUFFER_BYTES, this, environment);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -120,7 +121,7 @@ final class ChannelPortTest implements UdpPort.Receiver {
             throw new ChannelException("refused");
         });
         DatagramChannel refusing = replacing(DatagramChannel.class, channel, "config", () -> config);
-        ChannelPort port = environment.call(() -> new EpollPort(refusing, this, environment));
+        ChannelPort port = environment.call(() -> new EpollPort(refusing, BUFFER_BYTES, this, environment));
         assertThat(port.forbidsFragmentation()).isFalse();
         assertThat(port.hasCappedBuffers()).isTrue();
         sendToItself(port, 100, 100);

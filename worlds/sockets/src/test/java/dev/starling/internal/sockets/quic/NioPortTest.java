@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.quic.UdpPort;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.sockets.loop.DriverLoop;
 import dev.starling.internal.sockets.tcp.IoLoops;
 import dev.starling.internal.sockets.tcp.LinkOptions;
 import dev.starling.internal.sockets.tcp.SocketLinkDriver;
+import dev.starling.internal.sockets.udp.NioPort;
+import dev.starling.internal.sockets.udp.UdpChannels;
 import dev.starling.internal.sockets.udp.WorldClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
-import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -47,18 +47,20 @@ final class NioPortTest implements UdpPort.Receiver {
     private final NioPort port;
 
     NioPortTest() throws IOException {
-        channel = DatagramChannel.open(StandardProtocolFamily.INET).bind(new InetSocketAddress("127.0.0.1", 0));
+        channel = UdpChannels.bind(new InetSocketAddress("127.0.0.1", 0), SocketEnvironment.SOCKET_BUFFER_BYTES, false);
         port = environment.call(() -> {
             try {
-                return new NioPort(channel, this::sendUnlessFull, this, environment);
+                return new NettyNioPort(channel, SocketEnvironment.SOCKET_BUFFER_BYTES, this, environment) {
+                    @Override
+                    protected boolean trySend(InetSocketAddress to, byte[] array, int offset, int length) {
+                        return capacity.getAndUpdate(left -> Math.max(0, left - 1)) > 0
+                                && super.trySend(to, array, offset, length);
+                    }
+                };
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-    }
-
-    private int sendUnlessFull(ByteBuffer content, InetSocketAddress to) throws IOException {
-        return capacity.getAndUpdate(left -> Math.max(0, left - 1)) > 0 ? channel.send(content, to) : 0;
     }
 
     @AfterEach
@@ -108,7 +110,7 @@ final class NioPortTest implements UdpPort.Receiver {
     @Test
     void the_queue_is_bounded_and_a_dropped_send_is_reported() throws InterruptedException {
         environment.loop().execute(() -> {
-            for (int bytes = 0; bytes <= ChannelPort.SOCKET_BUFFER_BYTES; bytes += DATAGRAM_BYTES) {
+            for (int bytes = 0; bytes <= SocketEnvironment.SOCKET_BUFFER_BYTES; bytes += DATAGRAM_BYTES) {
                 sendToItself(new byte[DATAGRAM_BYTES], DATAGRAM_BYTES);
             }
         });

@@ -6,6 +6,7 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.internal.http.address.SocketAddresses;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class BrokenInvariantTest {
             assertThat(loop.loop.command("more")).isFalse();
             loop.loop.close();
             assertThat(loop.failures).isEmpty();
-            UdpSocket.bind(0, was, 4096).channel().close();
+            UdpChannels.bind(SocketAddresses.of(was), 4096, false).close();
             other.settle();
         }
     }

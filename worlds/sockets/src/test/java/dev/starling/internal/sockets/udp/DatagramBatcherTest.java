@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.io.IOException;
-import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -28,27 +27,30 @@ class DatagramBatcherTest {
     private static final Endpoint HERE = new Endpoint(IpAddress.LOOPBACK, 0);
     private static final int[] LENGTHS = {0, 1, 40, 500, 501, 1100};
 
-    private final UdpCounters counts = new UdpCounters();
-    private Selector selector;
+    private final List<List<byte[]>> inboxes = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    private SelectorPorts ports;
+    private UdpCounters counts;
     private SocketTable table;
 
     @BeforeEach
     void be_busy() throws IOException {
-        selector = Selector.open();
-        table = new SocketTable(selector, LoopOptions.DEFAULT, counts);
-        table.open(DatagramLoop.MAIN, HERE, 1 << 20);
-        Endpoint deaf = table.open(9, HERE, 1).local();
+        ports = new SelectorPorts(2048, 64);
+        counts = ports.counts;
+        table = new SocketTable(ports, LoopOptions.DEFAULT);
+        table.open(DatagramLoop.MAIN, HERE, 1 << 20, false);
+        Endpoint deaf = table.open(9, HERE, 1, false);
         while (counts.get(UdpCounter.SENT_IN_BATCHES) == 0
                 && !Thread.currentThread().isInterrupted()) {
             send(deaf, 100);
             table.flush();
         }
+        table.close(9);
     }
 
     @AfterEach
-    void close() throws IOException {
+    void close() {
         table.closeAll();
-        selector.close();
+        ports.close();
     }
 
     private void send(Endpoint to, int count) {
@@ -57,17 +59,21 @@ class DatagramBatcherTest {
         }
     }
 
-    private List<byte[]> received(UdpSocket at, int count) {
-        List<byte[]> all = new ArrayList<>();
-        while (all.size() < count && !Thread.currentThread().isInterrupted()) {
-            table.receive(at, (socket, from, data) -> all.add(data));
+    private List<byte[]> received(int at, int count) throws IOException {
+        List<NioPort> readable = new ArrayList<>();
+        while (inboxes.get(at).size() < count && !Thread.currentThread().isInterrupted()) {
+            ports.select(0, readable);
+            readable.forEach(port -> table.receive(
+                    port, (socket, from, data) -> inboxes.get(socket).add(data)));
         }
+        List<byte[]> all = List.copyOf(inboxes.get(at));
+        inboxes.get(at).clear();
         return all;
     }
 
     @Test
     void each_endpoint_gets_its_datagrams_whole_and_in_their_order_whatever_their_lengths() throws IOException {
-        List<UdpSocket> others = List.of(table.open(1, HERE, 1 << 20), table.open(2, HERE, 1 << 20));
+        List<Endpoint> others = List.of(table.open(1, HERE, 1 << 20, false), table.open(2, HERE, 1 << 20, false));
         SplittableRandom random = new SplittableRandom(1);
         long before = counts.get(UdpCounter.SENT);
         for (int round = 1; round <= 100; round++) {
@@ -79,11 +85,11 @@ class DatagramBatcherTest {
                 random.nextBytes(data);
                 int to = random.nextInt(8) / 7;
                 sent.get(to).add(data);
-                table.send(DatagramLoop.MAIN, others.get(to).local(), data);
+                table.send(DatagramLoop.MAIN, others.get(to), data);
             }
             table.flush();
             for (int to = 0; to < 2; to++) {
-                assertThat(received(others.get(to), sent.get(to).size())).containsExactlyElementsOf(sent.get(to));
+                assertThat(received(to + 1, sent.get(to).size())).containsExactlyElementsOf(sent.get(to));
             }
         }
         assertThat(counts.get(UdpCounter.SENT) - before).isEqualTo(9_000);
@@ -92,10 +98,10 @@ class DatagramBatcherTest {
 
     @Test
     void what_waits_leaves_before_the_socket_is_closed() throws IOException {
-        UdpSocket other = table.open(1, HERE, 1 << 20);
-        send(other.local(), 30);
+        Endpoint other = table.open(1, HERE, 1 << 20, false);
+        send(other, 30);
         table.close(DatagramLoop.MAIN);
-        assertThat(received(other, 30)).hasSize(30);
+        assertThat(received(1, 30)).hasSize(30);
     }
 
     @Test
@@ -108,7 +114,7 @@ class DatagramBatcherTest {
 
     @Test
     void a_way_that_has_refused_a_batch_gets_none_for_a_while() {
-        send(HERE, DatagramBatcher.REFUSED_FOR);
+        send(HERE, SegmentOffload.REFUSED_FOR);
         table.flush();
         assertThat(counts.get(UdpCounter.BATCHES_REFUSED)).isEqualTo(1);
         send(HERE, 200);

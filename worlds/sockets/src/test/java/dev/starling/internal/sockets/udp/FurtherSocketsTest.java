@@ -7,6 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.http.address.SocketAddresses;
 import dev.starling.testing.Eventually;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,8 @@ class FurtherSocketsTest {
     private static void awaitFree(int port) {
         Endpoint endpoint = Endpoint.parse("127.0.0.1:" + port);
         Eventually.passes(() -> assertThatNoException()
-                .isThrownBy(() -> UdpSocket.bind(0, endpoint, 4096).channel().close()));
+                .isThrownBy(() -> UdpChannels.bind(SocketAddresses.of(endpoint), 4096, false)
+                        .close()));
     }
 
     @Test

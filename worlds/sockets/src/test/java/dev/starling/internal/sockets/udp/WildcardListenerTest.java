@@ -11,7 +11,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
-import java.nio.channels.Selector;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Tag("system")
 @EnabledOnOs(OS.LINUX)
-class ReplySocketsTest {
+class WildcardListenerTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:0", "[::]:0"})
     void a_wildcard_port_responds_from_the_address_that_was_asked_and_stays_exclusive(String wildcard)
@@ -31,19 +31,19 @@ class ReplySocketsTest {
         // No interface lists the further loopback addresses, so only the native call finds them.
         List<String> hosts =
                 ForeignFunctions.isAvailable() ? List.of("127.0.0.1", "127.0.0.2", "127.0.0.2") : List.of("127.0.0.1");
-        try (Selector selector = Selector.open();
-                DatagramSocket client = new DatagramSocket(new InetSocketAddress("127.0.0.3", 0))) {
+        SelectorPorts ports = new SelectorPorts(2048, 64);
+        List<NioPort> readable = new ArrayList<>();
+        try (DatagramSocket client = new DatagramSocket(new InetSocketAddress("127.0.0.3", 0))) {
             client.setSoTimeout(20_000);
-            SocketTable table = new SocketTable(selector, LoopOptions.DEFAULT, new UdpCounters());
+            SocketTable table = new SocketTable(ports, LoopOptions.DEFAULT);
             try {
-                UdpSocket server = table.open(0, Endpoint.parse(wildcard), 1 << 16);
-                table.serveClients(server);
+                Endpoint server = table.open(0, Endpoint.parse(wildcard), 1 << 16, true);
                 for (String host : hosts) {
-                    InetSocketAddress asked =
-                            new InetSocketAddress(host, server.local().port());
+                    InetSocketAddress asked = new InetSocketAddress(host, server.port());
                     DatagramPacket packet = new DatagramPacket(new byte[1], 1, asked);
                     client.send(packet);
-                    selector.select(key -> table.receive((UdpSocket) key.attachment(), table::send), 20_000);
+                    ports.select(20_000_000_000L, readable);
+                    readable.forEach(port -> table.receive(port, table::send));
                     client.receive(packet);
                     assertThat(packet.getSocketAddress()).isEqualTo(asked);
                     try (DatagramChannel other = DatagramChannel.open()) {
@@ -53,6 +53,7 @@ class ReplySocketsTest {
                 }
             } finally {
                 table.closeAll();
+                ports.close();
             }
         }
     }

@@ -1,4 +1,4 @@
-package dev.starling.internal.sockets.quic;
+package dev.starling.internal.sockets.udp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The source address and the interface of a packet. These tests open no socket. */
-final class QuicRoutesTest {
+final class UdpRoutesTest {
     private static InetAddress ip(String text) {
         return NetUtil.createInetAddressFromIpAddressString(text);
     }
@@ -40,7 +40,7 @@ final class QuicRoutesTest {
 
     @Test
     void a_response_to_a_link_local_address_uses_the_zone_of_its_last_packet() throws UnknownHostException {
-        ZonedAddresses addresses = new ZonedAddresses();
+        ZonedAddresses addresses = new ZonedAddresses(new EndpointCache());
         for (int zone : new int[] {7, 8}) {
             Endpoint sender = addresses.learn(new InetSocketAddress(
                     Inet6Address.getByAddress(null, ip("fe80::1").getAddress(), zone), 4001));

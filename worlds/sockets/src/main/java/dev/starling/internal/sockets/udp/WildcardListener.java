@@ -1,78 +1,73 @@
-package dev.starling.internal.sockets.quic;
+package dev.starling.internal.sockets.udp;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.quic.QuicAddress;
-import dev.starling.internal.host.quic.UdpPort;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.http.address.InterfaceAddresses;
-import dev.starling.peer.PeerException;
-import io.netty.channel.ChannelException;
+import dev.starling.internal.http.address.SocketAddresses;
 import java.io.IOException;
-import java.util.HashMap;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A listening port on a wildcard address, which can respond from the address that a client has dialed. Neither the JDK nor Netty sends
  * with {@code IP_PKTINFO}, so each local address gets a socket at the same port, which the kernel prefers. The wildcard socket keeps the
- * port exclusive, sends for dials, and receives for addresses that are new. {@link dev.starling.internal.sockets.udp.ReplySockets} does the same for
- * the JDK's channels.
+ * port exclusive, sends for dials, and receives for addresses that are new.
  */
 final class WildcardListener implements UdpPort {
     private static final int ADDRESSES_MAX = 256;
     private static final long SCAN_INTERVAL_NS = SECOND;
 
-    private final boolean dualStack;
+    private final int bufferBytes;
     private final Receiver receiver;
-    private final SocketEnvironment environment;
+    private final UdpPorts owner;
     private final ChannelPort wildcard;
-    private final Map<IpAddress, ChannelPort> ports = new HashMap<>();
+    private final Map<IpAddress, ChannelPort> ports = new ConcurrentHashMap<>();
     private volatile List<IpAddress> scanned = List.of();
-    private long nextScanNs;
+    private volatile long scannedNs;
     private boolean closed;
 
-    WildcardListener(QuicAddress local, boolean dualStack, Receiver receiver, SocketEnvironment environment) {
-        this.dualStack = dualStack;
+    WildcardListener(InetSocketAddress local, int bufferBytes, Receiver receiver, UdpPorts owner) throws IOException {
+        this.bufferBytes = bufferBytes;
         this.receiver = receiver;
-        this.environment = environment;
-        wildcard = environment.bindPort(local, false, new Events(null));
+        this.owner = owner;
+        wildcard = owner.bindSocket(local, bufferBytes, /* shared= */ false, new Events(null));
+        wildcard.findDestinations();
         scan();
     }
 
-    private void scan() {
-        if (closed) {
-            return;
-        }
-        nextScanNs = environment.loop().nowNs() + SCAN_INTERVAL_NS;
-        scanned = wildcard.addresses();
-        List<IpAddress> current = dualStack ? InterfaceAddresses.own() : scanned;
-        for (IpAddress known : List.copyOf(ports.keySet())) {
-            if (!current.contains(known)) {
-                Objects.requireNonNull(ports.remove(known)).close();
+    private synchronized void scan() {
+        scannedNs = System.nanoTime();
+        List<IpAddress> current = InterfaceAddresses.own();
+        scanned = current.stream().filter(ip -> ip.v4() == local().ip().v4()).toList();
+        ports.forEach((ip, port) -> {
+            if (!ip.isLoopback() && !current.contains(ip)) {
+                ports.remove(ip);
+                port.close();
             }
-        }
-        for (IpAddress ip : current) {
-            if (!ports.containsKey(ip) && ports.size() < ADDRESSES_MAX) {
-                add(ip);
-            }
-        }
+        });
+        current.stream().filter(wildcard::covers).forEach(this::add);
     }
 
     /** The port is shared only for the moment of the bind. */
-    private void add(IpAddress ip) {
+    private synchronized void add(IpAddress ip) {
+        if (closed || ports.containsKey(ip) || ports.size() >= ADDRESSES_MAX) {
+            return;
+        }
         try {
             wildcard.sharePort(true);
             try {
-                QuicAddress address = new QuicAddress(new Endpoint(ip, local().port()), "");
-                ports.put(ip, environment.bindPort(address, true, new Events(ip)));
+                InetSocketAddress address = SocketAddresses.of(ip, "", local().port());
+                ports.put(ip, owner.bindSocket(address, bufferBytes, /* shared= */ true, new Events(ip)));
             } finally {
                 wildcard.sharePort(false);
             }
-        } catch (PeerException | ChannelException | IOException unusable) {
+        } catch (IOException | RuntimeException unusable) {
             // The address is tentative or has gone. The wildcard socket serves it, and the next scan tries again.
         }
     }
@@ -87,7 +82,7 @@ final class WildcardListener implements UdpPort {
     public List<IpAddress> addresses() {
         List<IpAddress> current = wildcard.addresses();
         if (!current.equals(scanned)) {
-            environment.loop().execute(this::scan);
+            owner.execute(this::scan);
         }
         return current;
     }
@@ -98,8 +93,8 @@ final class WildcardListener implements UdpPort {
     }
 
     @Override
-    public boolean routeTo(QuicAddress to) {
-        return wildcard.routeTo(to);
+    public boolean routeTo(Endpoint to, String zone) {
+        return wildcard.routeTo(to, zone);
     }
 
     @Override
@@ -118,7 +113,7 @@ final class WildcardListener implements UdpPort {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         closed = true;
         ports.values().forEach(ChannelPort::close);
         ports.clear();
@@ -136,8 +131,12 @@ final class WildcardListener implements UdpPort {
         /** A datagram at the wildcard socket suggests a new address. Its client's next one reaches that address's socket. */
         @Override
         public void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length) {
-            if (address == null && environment.loop().nowNs() >= nextScanNs) {
+            if (address == null && System.nanoTime() - scannedNs >= SCAN_INTERVAL_NS) {
                 scan();
+            }
+            // Linux receives at all of 127.0.0.0/8, although its interface lists one address.
+            if (address == null && to != null && to.isLoopback()) {
+                add(to);
             }
             receiver.received(from, to, datagram, length);
         }
@@ -150,6 +149,11 @@ final class WildcardListener implements UdpPort {
         @Override
         public void sendFailed() {
             receiver.sendFailed();
+        }
+
+        @Override
+        public void readFailed() {
+            receiver.readFailed();
         }
 
         @Override

@@ -1,51 +1,57 @@
-package dev.starling.internal.sockets.quic;
+package dev.starling.internal.sockets.udp;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.quic.QuicAddress;
-import dev.starling.internal.host.quic.QuicEnvironment;
-import dev.starling.internal.host.quic.UdpPort;
+import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.http.address.InterfaceAddresses;
 import dev.starling.internal.http.address.SocketAddresses;
-import dev.starling.internal.quic.QuicConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A UDP port on one socket. Its subclasses perform the I/O with epoll or with the JDK's selector. */
-abstract sealed class ChannelPort implements UdpPort permits EpollPort, NioPort {
-    static final int SOCKET_BUFFER_BYTES = 4 << 20;
-    static final int READS_PER_BURST = 32;
+/** A UDP port on one socket. Its subclasses perform the I/O with the JDK's channels or with epoll. */
+public abstract class ChannelPort implements UdpPort {
+    protected final Receiver receiver;
 
-    final Receiver receiver;
-    final QuicEnvironment environment;
-    final ZonedAddresses addresses = new ZonedAddresses();
+    /** The buffer from which {@link #deliver} takes a datagram. */
+    protected final byte[] datagram;
 
-    /** The extra byte lets the receiver recognize a datagram that is too long. */
-    final byte[] datagram = new byte[QuicConfig.RECEIVE_BYTES_MAX + 1];
-
+    private final ZonedAddresses addresses;
     private final InetSocketAddress bound;
     private final Endpoint local;
-    private final @Nullable IpAddress destination;
+
+    /** The local address of every datagram, or null for a wildcard socket. */
+    protected final @Nullable IpAddress destination;
+
     private @Nullable InetSocketAddress lastSender;
     private Endpoint lastFrom;
-    private boolean closed;
+    private volatile boolean closed;
 
-    ChannelPort(InetSocketAddress bound, Receiver receiver, QuicEnvironment environment) {
+    protected ChannelPort(InetSocketAddress bound, Receiver receiver, UdpPorts ports) {
         this.bound = bound;
         this.receiver = receiver;
-        this.environment = environment;
+        datagram = ports.datagram;
+        addresses = new ZonedAddresses(ports.endpoints);
         local = addresses.learn(bound);
         lastFrom = local;
         destination = local.ip().isWildcard() ? null : local.ip();
     }
 
     /** Sets whether another socket of this user may bind the same port. */
-    abstract void sharePort(boolean shared) throws IOException;
+    protected abstract void sharePort(boolean shared) throws IOException;
 
-    abstract void closeSocket();
+    protected abstract void closeSocket();
+
+    /** Returns whether a wildcard socket receives the datagrams for an address. */
+    boolean covers(IpAddress ip) {
+        return ip.v4() == local.ip().v4();
+    }
+
+    /** Makes a wildcard socket tell its receiver the local address of each datagram, where the system offers that. */
+    void findDestinations() {}
 
     @Override
     public Endpoint local() {
@@ -71,35 +77,31 @@ abstract sealed class ChannelPort implements UdpPort permits EpollPort, NioPort 
     }
 
     @Override
-    public boolean routeTo(QuicAddress to) {
-        InetSocketAddress remote = ZonedAddresses.resolve(to);
+    public boolean routeTo(Endpoint to, String zone) {
+        InetSocketAddress remote = ZonedAddresses.resolve(to, zone);
         return addresses.learn(remote).ip().v4() == local.ip().v4()
                 && (local.ip().isWildcard() || SourceRoutes.OF_THIS_MACHINE.canReach(bound.getAddress(), remote));
     }
 
     /** Passes the first bytes of {@link #datagram} to the receiver. */
     @SuppressWarnings("ReferenceEquality") // Consecutive datagrams share the object, and equals would ignore the zone.
-    final void deliver(InetSocketAddress sender, int length) {
+    protected final void deliver(InetSocketAddress sender, @Nullable IpAddress to, int length) {
         if (sender != lastSender) {
             lastFrom = addresses.learn(sender);
             lastSender = sender;
         }
-        receiver.received(lastFrom, destination, datagram, length);
+        receiver.received(lastFrom, to, datagram, length);
     }
 
-    final void onReadFailed(Throwable cause) {
-        // Some systems report an ICMP message for an earlier send as a failed read.
-        if (cause instanceof IOException) {
-            receiver.sendFailed();
-        } else {
-            environment.failed("error on the QUIC socket at " + local, cause);
-        }
+    protected final InetSocketAddress socketAddress(Endpoint remote) {
+        return addresses.socketAddress(remote);
     }
 
-    final void onSocketClosed() {
+    /** Handles the end of the socket. Unless {@link #close} has caused it, it is reported as a failure. */
+    protected final void onSocketClosed(BiConsumer<String, Throwable> report) {
         if (!closed) {
             close();
-            environment.failed("the system has closed the QUIC socket at " + local, new ClosedChannelException());
+            report.accept("the system has closed the UDP socket at " + local, new ClosedChannelException());
             receiver.failed();
         }
     }

@@ -1,4 +1,4 @@
-package dev.starling.internal.sockets.quic;
+package dev.starling.internal.sockets.udp;
 
 import dev.starling.internal.http.address.InterfaceAddresses;
 import java.net.InetAddress;
@@ -14,15 +14,16 @@ import java.util.function.Function;
  * @param source returns the selected address, or empty if there is no route
  * @param device returns the name of the interface that has an address
  */
-record SourceRoutes(
+public record SourceRoutes(
         Function<InetSocketAddress, Optional<InetAddress>> source, Function<InetAddress, Optional<String>> device) {
-    static final SourceRoutes OF_THIS_MACHINE = new SourceRoutes(InterfaceAddresses::sourceFor, SourceRoutes::nameOf);
+    public static final SourceRoutes OF_THIS_MACHINE =
+            new SourceRoutes(InterfaceAddresses::sourceFor, SourceRoutes::nameOf);
 
     /**
      * Tests whether a socket bound to a local address can reach a destination. The address of a tunnel or a container
      * bridge usually cannot.
      */
-    boolean canReach(InetAddress own, InetSocketAddress to) {
+    public boolean canReach(InetAddress own, InetSocketAddress to) {
         if (own.isLoopbackAddress() || to.getAddress().isLoopbackAddress()) {
             return own.isLoopbackAddress() == to.getAddress().isLoopbackAddress();
         }

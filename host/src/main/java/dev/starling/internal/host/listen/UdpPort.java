@@ -1,4 +1,4 @@
-package dev.starling.internal.host.quic;
+package dev.starling.internal.host.listen;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -6,7 +6,7 @@ import dev.starling.peer.PeerException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A bound UDP socket of a world. It is confined to {@link QuicEnvironment#loop} unless a method states otherwise. */
+/** A bound UDP port of a world. It is confined to the loop that has opened it, unless a method states otherwise. */
 public interface UdpPort {
     /** Receives the events of a port, on its loop. */
     interface Receiver {
@@ -17,19 +17,27 @@ public interface UdpPort {
          */
         void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length);
 
-        /** Returns whether clients dial this port, which must then know the local address of their datagrams. */
+        /**
+         * Returns whether clients dial this port, which must then know the local address of their datagrams. A response has to come from
+         * that address (RFC 1122 §4.1.3.5), because connected sockets and NATs discard any other.
+         */
         default boolean isListening() {
             return false;
         }
 
         /** Follows the last datagram that is available for now. */
-        void burstEnded();
+        default void burstEnded() {}
 
         /** Reports that the system has refused a send. */
-        void sendFailed();
+        default void sendFailed() {}
+
+        /** Reports a failed read. Some systems report an ICMP message for an earlier send in this way. */
+        default void readFailed() {
+            sendFailed();
+        }
 
         /** Reports that the system has closed the socket. */
-        void failed();
+        default void failed() {}
     }
 
     /** Returns the bound address. May be called from any thread. */
@@ -44,9 +52,10 @@ public interface UdpPort {
     /**
      * Returns whether this port is suitable for sending to a destination, and remembers that destination's zone.
      *
+     * @param zone the interface of a link-local address, or the empty string
      * @throws PeerException with {@code BAD_ADDRESS} if the zone does not exist
      */
-    boolean routeTo(QuicAddress to);
+    boolean routeTo(Endpoint to, String zone);
 
     /** Returns whether a datagram that exceeds the path's MTU is dropped, which MTU discovery requires. */
     boolean forbidsFragmentation();
