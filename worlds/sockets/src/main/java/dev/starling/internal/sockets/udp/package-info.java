@@ -1,5 +1,6 @@
 /**
- * The UDP driver for real sockets: one event loop per peer, on the JDK's channels.
+ * The real world's UDP ports, and the driver that runs datagram state machines on them. {@code UdpPorts} opens the ports of the machines,
+ * of QUIC and of tunnels. This package does not use Netty. Each machine has one event loop:
  *
  * <pre>
  *   any thread                  the loop's thread                        kernel
