@@ -9,7 +9,6 @@ import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.nat.holepunch.ObservedAddressReply;
 import dev.starling.internal.nat.holepunch.PathSignallingStream;
@@ -69,16 +68,17 @@ final class RelayAddressReflector {
                         .orElse(IpAddress.ANY),
                 0);
         Machine<DatagramInput<Void>, DatagramOutput<Void>> machine =
-                new DatagramServer<>(new StunServerMachine(StunServerMachine.Config.DEFAULT));
+                new StunServerMachine(StunServerMachine.Config.DEFAULT);
         try {
             DatagramRun<Void> run = given.datagrams()
                     .open(new DatagramJob<>(
-                            "reflectors",
-                            machine,
-                            List.of(local, local),
-                            DATAGRAM_BYTES_MAX,
-                            event -> {},
-                            e -> given.incrementCounter("reflectors-broken")));
+                                    "reflectors",
+                                    machine,
+                                    List.of(local, local),
+                                    DATAGRAM_BYTES_MAX,
+                                    event -> {},
+                                    e -> given.incrementCounter("reflectors-broken"))
+                            .asServer());
             reflectors = run;
             ports = List.of(run.local(0).port(), run.local(1).port());
             given.spawn("starling-reflectors", run::begin);

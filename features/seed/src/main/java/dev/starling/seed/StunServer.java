@@ -10,7 +10,6 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.internal.core.text.SettingHint;
-import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.nat.stun.StunServerMachine;
@@ -65,8 +64,9 @@ public final class StunServer {
         run = open(
                 sockets,
                 hasIpv6,
-                local -> datagrams.open(new DatagramJob<>(
-                        "stun", new DatagramServer<>(server), local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)));
+                local -> datagrams.open(
+                        new DatagramJob<>("stun", server, local, DATAGRAM_BYTES_MAX, nothing -> {}, broken)
+                                .asServer()));
         run.begin();
         bound = IntStream.range(0, sockets.size())
                 .mapToObj(run::local)

@@ -4,13 +4,12 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.host.PathDelay;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** A machine decorator that delays inbound datagrams to simulate path latency. */
-final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOutput<E>>, Triage {
+final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOutput<E>> {
     /** The maximum number of delayed datagrams. Further ones are dropped. */
     private static final int HELD_MAX = 16_384;
 
@@ -46,11 +45,6 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
                     datagram.socket(), datagram.from(), datagram.data().clone());
             held.add(new DelayedDatagram<>(env.nowNs() + delayNs, numbers++, copy));
         }
-    }
-
-    @Override
-    public boolean canWait(byte[] datagram) {
-        return machine instanceof Triage triage && triage.canWait(datagram);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpEvent;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * publisher that this peer holds its message, so a peer with a store confirms nothing that a crash could lose
  * (docs/protocol/srp.md §14). While the store cannot write, summaries are dropped.
  */
-final class DurableSummaries implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
+final class DurableSummaries implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> {
     /** Further summaries are dropped, and their requests are repeated as after a loss. */
     private static final int HELD_MAX = 1024;
 
@@ -93,10 +92,5 @@ final class DurableSummaries implements Machine<DatagramInput<SrpCommand>, Datag
     @Override
     public long deadlineNs() {
         return Math.min(pollNs, inner.deadlineNs());
-    }
-
-    @Override
-    public boolean canWait(byte[] datagram) {
-        return inner.canWait(datagram);
     }
 }

@@ -225,12 +225,13 @@ final class SrpHost implements GroupService {
         Endpoint listen = options.listenEndpoint();
         DatagramRun<SrpCommand> run = driver.datagrams()
                 .open(new DatagramJob<>(
-                        label,
-                        machine(),
-                        List.of(listen, new Endpoint(listen.ip(), 0)),
-                        DATAGRAM_BYTES_MAX,
-                        this::onEvent,
-                        driver::broken));
+                                label,
+                                machine(),
+                                List.of(listen, new Endpoint(listen.ip(), 0)),
+                                DATAGRAM_BYTES_MAX,
+                                this::onEvent,
+                                driver::broken)
+                        .lowPriority(SrpMachine::hasLowPriority));
         running = run;
         if (listen.ip().isLoopback()
                 && options.bootstrapEndpoints().stream()

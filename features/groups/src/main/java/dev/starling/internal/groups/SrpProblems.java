@@ -8,7 +8,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.internal.core.crypto.ClusterKeys;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.host.problems.Problem;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.problems.WarningQuota;
@@ -28,7 +27,7 @@ import java.util.function.ObjLongConsumer;
  * A machine decorator that logs reached limits, silent bootstrap peers and groups without members. The protocol has no event for a member that leaves, so
  * this class inspects the machine after an input, at most once a second. It has a deadline of its own only while a line is pending.
  */
-final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
+final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> {
     private static final long BOOTSTRAP_GRACE_NS = 10 * SECOND;
     private static final long GROUP_GRACE_NS = 30 * SECOND;
     private static final int NAMED_PEERS_MAX = 4;
@@ -161,11 +160,6 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         problem.update(failing, nowNs);
         problem.tick(nowNs);
         lineDueNs = Math.min(lineDueNs, problem.deadlineNs());
-    }
-
-    @Override
-    public boolean canWait(byte[] datagram) {
-        return inner instanceof Triage triage && triage.canWait(datagram);
     }
 
     @Override

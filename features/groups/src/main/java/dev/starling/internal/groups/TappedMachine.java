@@ -4,12 +4,11 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.host.DatagramTap;
 
 /** A machine decorator that passes all inbound and outbound datagrams to a {@link DatagramTap}, which may drop them. */
 record TappedMachine<C, E>(Machine<DatagramInput<C>, DatagramOutput<E>> machine, DatagramTap tap)
-        implements Machine<DatagramInput<C>, DatagramOutput<E>>, Triage {
+        implements Machine<DatagramInput<C>, DatagramOutput<E>> {
     @Override
     public void handle(DatagramInput<C> input, Env<? super DatagramOutput<E>> env) {
         if (input instanceof DatagramInput.Received<C> received
@@ -24,11 +23,6 @@ record TappedMachine<C, E>(Machine<DatagramInput<C>, DatagramOutput<E>> machine,
             return;
         }
         env.out(output);
-    }
-
-    @Override
-    public boolean canWait(byte[] datagram) {
-        return machine instanceof Triage triage && triage.canWait(datagram);
     }
 
     @Override

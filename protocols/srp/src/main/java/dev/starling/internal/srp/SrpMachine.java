@@ -9,7 +9,6 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ClusterKeys;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.nat.behavior.Lull;
 import dev.starling.internal.srp.body.SrpBodies;
 import dev.starling.internal.srp.body.SrpBody;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SrpCommand.Restore} if there is a saved state, then {@link SrpCommand.AddBootstrap}. After that, inputs may
  * come in any order.
  */
-public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
+public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> {
     /** The main socket's number. */
     public static final int MAIN = 0;
 
@@ -212,8 +211,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
     }
 
-    @Override
-    public boolean canWait(byte[] datagram) {
+    /** Returns whether an unvalidated datagram carries a message, which yields to keep-alives and congestion signals in an overload. */
+    public static boolean hasLowPriority(byte[] datagram) {
         return SrpCodec.isMessage(datagram);
     }
 

@@ -9,7 +9,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpEvent;
 import dev.starling.internal.srp.SrpMachine;
@@ -31,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A benchmark peer on real loopback sockets. It can send datagrams at a fixed rate, and count PUBLISH datagrams instead
  * of processing them.
  */
-final class BenchmarkPeer
-        implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
+final class BenchmarkPeer implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, AutoCloseable {
     private static final int TYPE_AT = 4;
     private static final long PACE_NS = 1_000_000;
     private static final int BURST_MAX = 256;
@@ -70,16 +68,17 @@ final class BenchmarkPeer
         target = any;
         run = world.newDatagramDriver()
                 .open(new DatagramJob<>(
-                        "bench",
-                        this,
-                        List.of(any, any),
-                        SrpPacket.DATAGRAM_MAX,
-                        event -> {
-                            if (event instanceof SrpEvent.Ready) {
-                                reachable.complete(true);
-                            }
-                        },
-                        cause -> reachable.fail(new PeerException(PeerException.Code.CLOSED, cause.toString()))));
+                                "bench",
+                                this,
+                                List.of(any, any),
+                                SrpPacket.DATAGRAM_MAX,
+                                event -> {
+                                    if (event instanceof SrpEvent.Ready) {
+                                        reachable.complete(true);
+                                    }
+                                },
+                                cause -> reachable.fail(new PeerException(PeerException.Code.CLOSED, cause.toString())))
+                        .lowPriority(SrpMachine::hasLowPriority));
         run.begin();
     }
 
@@ -148,11 +147,6 @@ final class BenchmarkPeer
             offered++;
         }
         due = load.hasNext() ? due : 0;
-    }
-
-    @Override
-    public boolean canWait(byte[] datagram) {
-        return machine.canWait(datagram);
     }
 
     @Override

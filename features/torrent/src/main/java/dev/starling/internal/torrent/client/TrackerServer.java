@@ -12,7 +12,6 @@ import dev.starling.internal.core.http.HeadReader;
 import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.core.http.Syntax;
 import dev.starling.internal.host.link.LinkDriver;
-import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.internal.host.listen.DualStackListener;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.internal.host.spi.InternalWorld;
@@ -69,12 +68,13 @@ public final class TrackerServer implements AutoCloseable {
                     address -> links.listen(address, link -> ByteLink.begin(link, new HttpRequestHandler())));
             at = tcp.addresses().getFirst().endpoint().orElseThrow();
             udp = datagrams.open(new DatagramJob<>(
-                    "tracker",
-                    new DatagramServer<>(new UdpTrackerServer(this::announce, Bytes.of(secret))),
-                    List.of(tcp.udpEndpoint()),
-                    DATAGRAM_BYTES_MAX,
-                    event -> {},
-                    broken -> {}));
+                            "tracker",
+                            new UdpTrackerServer(this::announce, Bytes.of(secret)),
+                            List.of(tcp.udpEndpoint()),
+                            DATAGRAM_BYTES_MAX,
+                            event -> {},
+                            broken -> {})
+                    .asServer());
             udp.begin();
         } catch (PeerException e) {
             datagrams.close();

@@ -5,7 +5,6 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.util.Triage;
 import dev.starling.internal.host.platform.Uninterruptibly;
 import dev.starling.internal.sockets.socket.BindErrors;
 import dev.starling.internal.sockets.socket.LoopThreads;
@@ -18,6 +17,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +55,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closing;
     private volatile @Nullable Thread thread;
+    private @Nullable Predicate<byte[]> lowPriority;
     /** The running machine. Confined to the loop. */
     private @Nullable MachineRunner<C, E> running;
     /** The backlog, if the machine prioritizes its datagrams. Confined to the loop. */
@@ -104,6 +105,11 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
         listen.forEach(local -> loop.bind(local, server));
         return loop;
+    }
+
+    /** Sets the test for the datagrams that wait while the machine is behind. Call this before {@link #start}. */
+    void setLowPriority(Predicate<byte[]> test) {
+        lowPriority = test;
     }
 
     /**
@@ -230,7 +236,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             Endpoint base = initialSockets.isEmpty() ? ANY : localEndpoint();
             MachineRunner<C, E> run = new MachineRunner<>(machine, events, sockets, base, options, counts, clock);
             running = run;
-            backlog = machine instanceof Triage triage ? new ReceiveBacklog(triage, run, counts) : null;
+            backlog = lowPriority == null ? null : new ReceiveBacklog(lowPriority, run, counts);
             for (int socket = 0; socket < initialSockets.size(); socket++) {
                 run.feed(new DatagramInput.SocketOpened<>(socket, local(socket)));
             }

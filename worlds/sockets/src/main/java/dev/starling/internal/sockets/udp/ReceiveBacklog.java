@@ -1,9 +1,9 @@
 package dev.starling.internal.sockets.udp;
 
 import dev.starling.core.Endpoint;
-import dev.starling.internal.core.util.Triage;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Predicate;
 
 /**
  * Queues low-priority datagrams while the state machine is behind, so that urgent ones reach it first. Confined to the
@@ -15,20 +15,20 @@ final class ReceiveBacklog implements SocketTable.Sink {
 
     private record Waiting(int socket, Endpoint from, byte[] data) {}
 
-    private final Triage triage;
+    private final Predicate<byte[]> lowPriority;
     private final SocketTable.Sink machine;
     private final UdpCounters counts;
     private final Deque<Waiting> waiting = new ArrayDeque<>(0);
 
-    ReceiveBacklog(Triage triage, SocketTable.Sink machine, UdpCounters counts) {
-        this.triage = triage;
+    ReceiveBacklog(Predicate<byte[]> lowPriority, SocketTable.Sink machine, UdpCounters counts) {
+        this.lowPriority = lowPriority;
         this.machine = machine;
         this.counts = counts;
     }
 
     @Override
     public void received(int socket, Endpoint from, byte[] data) {
-        if (!triage.canWait(data)) {
+        if (!lowPriority.test(data)) {
             machine.received(socket, from, data);
         } else if (waiting.size() < WAITING_MAX) {
             waiting.add(new Waiting(socket, from, data));

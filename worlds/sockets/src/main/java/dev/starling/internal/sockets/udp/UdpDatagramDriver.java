@@ -2,7 +2,6 @@ package dev.starling.internal.sockets.udp;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.DatagramDriver;
 import dev.starling.peer.protocol.DatagramJob;
@@ -51,11 +50,13 @@ public final class UdpDatagramDriver implements DatagramDriver {
     public <C, E> DatagramRun<C> open(DatagramJob<C, E> job) {
         refuseIfClosed();
         LoopOptions options = LoopOptions.DEFAULT.datagramBytesMax(job.datagramBytesMax());
-        boolean server = job.machine() instanceof DatagramServer;
-        if (server) {
+        if (job.isServer()) {
             options = options.sockets(Integer.MAX_VALUE);
         }
-        Run<C, E> run = new Run<>(job, DatagramLoop.open("starling-" + job.name(), job.sockets(), server, options, clock));
+        DatagramLoop<C, E> loop =
+                DatagramLoop.open("starling-" + job.name(), job.sockets(), job.isServer(), options, clock);
+        job.lowPriority().ifPresent(loop::setLowPriority);
+        Run<C, E> run = new Run<>(job, loop);
         runs.add(run);
         if (closed) {
             run.close();

@@ -6,7 +6,6 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Machine;
-import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.peer.protocol.DatagramJob;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -31,24 +30,23 @@ class DriverSocketLimitTest {
         }
     };
 
-    private static @Nullable Integer socketsOf(Machine<DatagramInput<Void>, DatagramOutput<Integer>> machine)
-            throws InterruptedException {
+    private static @Nullable Integer socketsOf(boolean server) throws InterruptedException {
         BlockingQueue<Integer> counts = new LinkedBlockingQueue<>();
         try (UdpDatagramDriver driver = new UdpDatagramDriver(WorldClock.system(), LocalNetworks.DEFAULT)) {
-            driver.open(new DatagramJob<Void, Integer>(
-                            "greedy", machine, List.of(Endpoint.parse("127.0.0.1:0")), 2048, counts::add, broken -> {}))
-                    .begin();
+            DatagramJob<Void, Integer> job = new DatagramJob<>(
+                    "greedy", GREEDY, List.of(Endpoint.parse("127.0.0.1:0")), 2048, counts::add, broken -> {});
+            driver.open(server ? job.asServer() : job).begin();
             return counts.poll(60, TimeUnit.SECONDS);
         }
     }
 
     @Test
     void an_ordinary_machine_stops_at_the_limit() throws InterruptedException {
-        assertThat(socketsOf(GREEDY)).isEqualTo(LIMIT);
+        assertThat(socketsOf(false)).isEqualTo(LIMIT);
     }
 
     @Test
     void a_server_may_exceed_it() throws InterruptedException {
-        assertThat(socketsOf(new DatagramServer<>(GREEDY))).isEqualTo(LIMIT + 1);
+        assertThat(socketsOf(true)).isEqualTo(LIMIT + 1);
     }
 }

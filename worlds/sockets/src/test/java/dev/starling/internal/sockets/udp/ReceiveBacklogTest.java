@@ -6,7 +6,6 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.util.Triage;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -21,7 +20,7 @@ class ReceiveBacklogTest {
     private static final byte URGENT = 0;
 
     /** Tells the second byte of each datagram. */
-    private static final class Sorting implements Machine<DatagramInput<String>, DatagramOutput<String>>, Triage {
+    private static final class Sorting implements Machine<DatagramInput<String>, DatagramOutput<String>> {
         @Override
         public void handle(DatagramInput<String> input, Env<? super DatagramOutput<String>> env) {
             if (input instanceof DatagramInput.Received<String> received) {
@@ -29,8 +28,7 @@ class ReceiveBacklogTest {
             }
         }
 
-        @Override
-        public boolean canWait(byte[] datagram) {
+        static boolean canWait(byte[] datagram) {
             return datagram[0] == CAN_WAIT;
         }
     }
@@ -49,6 +47,7 @@ class ReceiveBacklogTest {
                         socket.getLocalAddress(),
                         test.endpoint().port()));
             }
+            test.loop.setLowPriority(Sorting::canWait);
             test.loop.start(new Sorting(), test.events::add, () -> {}, test.failures::add);
             List<Integer> order = new ArrayList<>();
             while (order.size() <= waiting) {
@@ -64,7 +63,7 @@ class ReceiveBacklogTest {
         UdpCounters counts = new UdpCounters();
         List<Byte> handled = new ArrayList<>();
         ReceiveBacklog backlog =
-                new ReceiveBacklog(new Sorting(), (socket, from, data) -> handled.add(data[0]), counts);
+                new ReceiveBacklog(Sorting::canWait, (socket, from, data) -> handled.add(data[0]), counts);
         for (int i = 0; i < ReceiveBacklog.WAITING_MAX + 5; i++) {
             backlog.received(0, TestLoop.ANY_PORT, new byte[] {CAN_WAIT});
         }
