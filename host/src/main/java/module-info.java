@@ -105,7 +105,6 @@ module dev.starling.host {
             dev.starling.ipfs,
             dev.starling.junit,
             dev.starling.programs,
-            dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.store,
             dev.starling.transfer,

@@ -1,5 +1,6 @@
 package dev.starling.internal.host.platform;
 
+import dev.starling.internal.host.store.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

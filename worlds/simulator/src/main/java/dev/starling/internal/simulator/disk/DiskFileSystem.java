@@ -1,6 +1,6 @@
 package dev.starling.internal.simulator.disk;
 
-import dev.starling.internal.host.platform.VirtualDisk;
+import dev.starling.internal.host.store.VirtualDisk;
 import dev.starling.internal.simulator.time.SimProcess;
 import dev.starling.peer.World;
 import java.nio.file.FileStore;

@@ -1,7 +1,7 @@
 package dev.starling.internal.store.disk;
 
 import dev.starling.internal.host.platform.Platform;
-import dev.starling.internal.host.platform.VirtualDisk;
+import dev.starling.internal.host.store.VirtualDisk;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

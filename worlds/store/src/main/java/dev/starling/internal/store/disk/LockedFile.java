@@ -1,6 +1,6 @@
 package dev.starling.internal.store.disk;
 
-import dev.starling.internal.host.platform.VirtualDisk;
+import dev.starling.internal.host.store.VirtualDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

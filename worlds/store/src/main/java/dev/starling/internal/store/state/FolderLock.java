@@ -1,6 +1,6 @@
 package dev.starling.internal.store.state;
 
-import dev.starling.internal.host.platform.VirtualDisk;
+import dev.starling.internal.host.store.VirtualDisk;
 import dev.starling.internal.store.disk.LockedFile;
 import dev.starling.peer.PeerException;
 import java.io.IOException;

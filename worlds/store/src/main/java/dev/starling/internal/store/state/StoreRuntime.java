@@ -2,7 +2,7 @@ package dev.starling.internal.store.state;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.platform.Uninterruptibly;
-import dev.starling.internal.host.platform.VirtualDisk;
+import dev.starling.internal.host.store.VirtualDisk;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.platform;
+package dev.starling.internal.host.store;
 
 import dev.starling.peer.World;
 import java.util.function.BooleanSupplier;
