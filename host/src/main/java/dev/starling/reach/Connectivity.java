@@ -169,8 +169,6 @@ public final class Connectivity {
      * @return empty if this connection has not replaced another
      */
     public static Optional<String> whyPreferred(Connection connection) {
-        return connection instanceof InternalConnection own
-                ? Optional.ofNullable(own.progress().whyPreferred())
-                : Optional.empty();
+        return Optional.ofNullable(InternalConnection.of(connection).progress().whyPreferred());
     }
 }

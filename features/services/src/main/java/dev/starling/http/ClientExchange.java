@@ -6,12 +6,10 @@ import dev.starling.internal.core.http.Head;
 import dev.starling.internal.core.http.Response;
 import dev.starling.internal.core.http.Syntax;
 import dev.starling.internal.host.http.BodyOutput;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.services.Deadline;
-import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -81,21 +79,10 @@ final class ClientExchange {
             uploading = true;
             // The routes of @libp2p/http 2.0.6 lose body bytes that share a frame with the head. The connection's event
             // loop runs this task after it has framed the head.
-            loopOfStream().execute(() -> host.spawn("HTTP request body", () -> upload(body)));
+            InternalConnection.of(stream.connection())
+                    .loop()
+                    .execute(() -> host.spawn("HTTP request body", () -> upload(body)));
         }
-    }
-
-    private LinkLoop loopOfStream() {
-        Connection connection = stream.connection();
-        if (connection instanceof HostConnection direct) {
-            return direct.loop();
-        }
-        // A peer with tracing wraps its connections.
-        return host.connections().stream()
-                .filter(candidate -> candidate.number() == connection.number())
-                .findFirst()
-                .map(HostConnection::loop)
-                .orElseGet(host::eventLoop);
     }
 
     private void upload(PeerHttpRequest.Body body) {

@@ -2,8 +2,8 @@ package dev.starling.http;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.serving.StarlingPeers;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.services.Deadline;
-import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -71,17 +71,15 @@ public final class PeerHttpClient {
                 peer,
                 request.server,
                 PeerHttpServer.PROTOCOL,
-                (connection, left) -> request.body == null || isStarlingServer(connection)
+                (connection, left) -> request.body == null || isStarlingServer(InternalConnection.of(connection))
                         ? connection.open(left, PeerHttpServer.PROTOCOL)
                         : Deadline.openConfirmed(connection, left, PeerHttpServer.PROTOCOL));
         return new ClientExchange(host, stream, request, applied, deadline).run();
     }
 
     /** Over QUIC, an older server's refusal is lost if the request arrives with the proposal, so HTTP must have been announced. */
-    private static boolean isStarlingServer(Connection connection) {
-        return connection instanceof HostConnection own
-                && StarlingPeers.isStarling(own)
-                && own.supportsProtocol(PeerHttpServer.PROTOCOL);
+    private static boolean isStarlingServer(HostConnection connection) {
+        return StarlingPeers.isStarling(connection) && connection.supportsProtocol(PeerHttpServer.PROTOCOL);
     }
 
     /**

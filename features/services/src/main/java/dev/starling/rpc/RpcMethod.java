@@ -175,10 +175,11 @@ public final class RpcMethod<Q, R> {
     private R call(Peer peer, Multiaddr server, byte[] payload, Deadline deadline) {
         AtomicBoolean sent = new AtomicBoolean();
         Stream stream = deadline.open(peer, server, protocol, (connection, left) -> {
-            // Over QUIC, an older server's refusal of the protocol is lost if the request arrives with the proposal.
-            if (RpcFrames.isShort(payload)
-                    && connection instanceof InternalConnection sender
-                    && sender.supportsProtocol(protocol)) {
+            InternalConnection sender = InternalConnection.of(connection);
+            // The shortcut would bypass a decorator. Over QUIC, an older server's refusal of the protocol is lost if
+            // the
+            // request arrives with the proposal.
+            if (RpcFrames.isShort(payload) && sender.equals(connection) && sender.supportsProtocol(protocol)) {
                 sent.set(true);
                 return sender.sendRequest(protocol, RpcFrames.shortRequest(left, payload));
             }

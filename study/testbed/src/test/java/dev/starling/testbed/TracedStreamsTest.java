@@ -7,6 +7,8 @@ import dev.starling.core.SpanRecord;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.Tracing;
 import dev.starling.internal.host.peer.Traced;
+import dev.starling.internal.host.serving.StarlingPeers;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -98,6 +100,14 @@ class TracedStreamsTest {
         Trace.Node request = trace.roots().getFirst();
         assertThat(depth(request)).isEqualTo(5);
         assertThat(request.span().endNs()).isGreaterThan(request.span().startNs() + 100_000_000);
+    }
+
+    @Test
+    void a_traced_connection_recognises_a_starling_peer() {
+        Peer server = peer("b", tracer);
+        Connection connection = peer("a", tracer).connect(server.addresses(), PATIENCE);
+        connection.identified().await(PATIENCE);
+        assertThat(StarlingPeers.isStarling(InternalConnection.of(connection))).isTrue();
     }
 
     private static int depth(Trace.Node node) {

@@ -4,6 +4,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.listen.PathChoice;
 import dev.starling.internal.host.liveness.DirectConnections;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -233,9 +234,10 @@ public final class RemoteService {
      */
     private boolean responds(Connection connection) {
         Optional<PathChoice> paths = ProtocolHost.of(dialer).findProtocol(PathChoice.class);
-        if (paths.isEmpty() || !(connection instanceof HostConnection own)) {
+        if (paths.isEmpty()) {
             return connection.isOpen();
         }
+        HostConnection own = InternalConnection.of(connection);
         Pending<Connection> verified = paths.get().verify(own);
         Optional<Connection> working = verified.await(TEST_TIMEOUT);
         if (working.isEmpty() && verified.cancel()) {

@@ -4,6 +4,7 @@ import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.Tracing;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.spi.DecoratedConnection;
 import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
@@ -16,7 +17,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 
 /** A connection that records spans and propagates the trace context on its streams if the remote peer supports that. */
-final class TracedConnection implements Connection {
+final class TracedConnection implements DecoratedConnection {
     private final Connection connection;
     private final Tracing tracing;
     private final String label;
@@ -25,6 +26,11 @@ final class TracedConnection implements Connection {
         this.connection = connection;
         this.tracing = tracing;
         this.label = label;
+    }
+
+    @Override
+    public Connection delegate() {
+        return connection;
     }
 
     @Override

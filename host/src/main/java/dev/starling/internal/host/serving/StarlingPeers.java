@@ -1,6 +1,5 @@
 package dev.starling.internal.host.serving;
 
-import dev.starling.peer.Connection;
 import dev.starling.peer.protocol.HostConnection;
 
 /** Recognises Starling peers, which need none of the workarounds for other implementations. */
@@ -11,7 +10,7 @@ public final class StarlingPeers {
     private StarlingPeers() {}
 
     /** Returns whether identify has shown that the remote peer is Starling. */
-    public static boolean isStarling(Connection connection) {
-        return connection instanceof HostConnection own && own.supportsProtocol(PROBE_PROTOCOL);
+    public static boolean isStarling(HostConnection connection) {
+        return connection.supportsProtocol(PROBE_PROTOCOL);
     }
 }

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("exports") // A module sees only those of the named types that it uses.
 public interface InternalConnection extends HostConnection {
     /**
-     * Returns the internal view of a connection.
+     * Returns the host's own connection, without any decorator.
      *
      * @throws PeerException with {@code UNSUPPORTED} if Starling has not created it
      */
     static InternalConnection of(Connection connection) {
-        return Internals.cast(connection, InternalConnection.class);
+        return Internals.cast(
+                connection instanceof DecoratedConnection decorated ? decorated.delegate() : connection,
+                InternalConnection.class);
     }
 
     /** Returns the activity monitor of this connection. */
