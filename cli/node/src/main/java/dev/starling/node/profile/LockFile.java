@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LockFile implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(10);
     private static final long POLL_INTERVAL_MS = 20;
+    private static final Object PROBING = new Object();
 
     private final Path file;
     private final LockedFile lock;
@@ -45,7 +46,7 @@ final class LockFile implements AutoCloseable {
     static Optional<LockFile> tryLock(Path file) {
         try {
             // A probe of this process holds a shared lock for a moment.
-            synchronized (Probe.class) {
+            synchronized (PROBING) {
                 return ProfileFiles.tryLock(file).map(lock -> new LockFile(file, lock));
             }
         } catch (IOException e) {
@@ -86,7 +87,7 @@ final class LockFile implements AutoCloseable {
         /** Returns whether a running process holds the lock. In doubt, it returns true. */
         boolean isHeld() {
             // The JDK refuses two overlapping locks in one process, even if both are shared.
-            synchronized (Probe.class) {
+            synchronized (PROBING) {
                 try {
                     if (LockedFile.isHeldByThisProcess(file)) {
                         return true;
