@@ -8,6 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.listen.OptionalListeners;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -44,8 +45,9 @@ final class RelayListeners {
         // A higher limit on a peer's circuits needs as many more streams on its connection.
         int streams = YamuxConfig.DEFAULT.streams().outboundMax()
                 + Math.max(0, options.relayLimits.circuitsPerPeer() - SeedOptions.RELAY_LIMITS.circuitsPerPeer());
-        peer.listen(Multiaddr.of(ports.listen, "tcp").toString())
-                .protocol(new OptionalListeners(optional, options.warnings))
+        PeerSettings.of(peer)
+                .listen(Multiaddr.of(ports.listen, "tcp").toString())
+                .listenIfPossible(optional, options.warnings)
                 .swarm(before -> SwarmConfig.ofMany(reservations > usual ? 2 * reservations : usual))
                 .yamux(before ->
                         before.streams(before.streams().inboundMax(streams).outboundMax(streams)))

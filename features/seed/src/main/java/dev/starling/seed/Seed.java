@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.listen.StartupHook;
 import dev.starling.internal.host.listen.VirtualHost;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.seed.PortOptionNames;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -76,7 +77,7 @@ public final class Seed implements AutoCloseable {
         Optional<RelayService> relay = options.runs(SeedService.RELAY)
                 ? Optional.of(new RelayListeners(options, ports).install(peer))
                 : Optional.empty();
-        peer.protocol(new StartupHook() {
+        PeerSettings.of(peer).startupHook(new StartupHook() {
             private volatile Supplier<Optional<Pending<Boolean>>> stop = Optional::empty;
 
             @Override

@@ -14,7 +14,7 @@ import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.core.text.Texts;
-import dev.starling.internal.host.listen.DualStack;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
@@ -139,7 +139,7 @@ public final class ProvideCommand extends CliCommand {
         if (!listen.isEmpty()) {
             listen.forEach(address -> options.listen(address.toString()));
         } else if (!once) {
-            DualStack.listenOnTcp(options, network.listening());
+            PeerSettings.of(options).listenOnTcp(network.listening());
         }
     }
 

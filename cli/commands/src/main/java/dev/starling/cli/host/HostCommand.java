@@ -19,6 +19,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.Perf;
 import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.spi.LogRedirection;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -184,8 +185,9 @@ public final class HostCommand extends CliCommand {
         try (HostSession session = server.open(o -> {
                     listen.forEach(address -> o.listen(address.toString()));
                     if (listen.isEmpty()) {
-                        DualStack.listenOnTcpAndQuic(
-                                o, everywhere ? DualStack.ALL_INTERFACES : DualStack.LOOPBACK, console::note);
+                        PeerSettings.of(o)
+                                .listenOnTcpAndQuic(
+                                        everywhere ? DualStack.ALL_INTERFACES : DualStack.LOOPBACK, console::note);
                     }
                     announced.forEach(address -> o.announce(address.toString()));
                     bootstrap.addresses().forEach(address -> o.bootstrap(address.toString()));

@@ -15,11 +15,11 @@ import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.LinkDriver;
-import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.netcheck.PublicNetworkCheck;
 import dev.starling.internal.host.netcheck.StepResult;
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.host.spi.InternalWorld;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.World;
 import java.net.URI;
 import java.time.Duration;
@@ -108,7 +108,7 @@ final class CheckCommand extends CliCommand {
                 network.network(),
                 routers,
                 timeout,
-                options -> DualStack.listenOnTcpAndQuic(options, network.listening(), console::note));
+                options -> PeerSettings.of(options).listenOnTcpAndQuic(network.listening(), console::note));
         try (World world = shell().worlds().open(problem -> stop.because(new CommandFailed(problem)));
                 LinkDriver http = InternalWorld.of(world).newLinkDriver()) {
             return new PublicNetworkCheck(

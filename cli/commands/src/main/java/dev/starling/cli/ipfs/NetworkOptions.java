@@ -9,6 +9,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.listen.DualStack;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.PeerOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,9 +82,9 @@ final class NetworkOptions {
         boolean relayed = peers.stream().anyMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
         if (listen.isEmpty() && (serves || relayed || !dht.bootstrap().isEmpty())) {
             if (dht.listening().ip().isLoopback()) {
-                DualStack.listenOnTcp(options, DualStack.LOOPBACK);
+                PeerSettings.of(options).listenOnTcp(DualStack.LOOPBACK);
             } else {
-                DualStack.listenOnTcpAndQuic(options, DualStack.ALL_INTERFACES, console::note);
+                PeerSettings.of(options).listenOnTcpAndQuic(DualStack.ALL_INTERFACES, console::note);
             }
         }
     }

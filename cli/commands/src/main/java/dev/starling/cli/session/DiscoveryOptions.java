@@ -11,6 +11,7 @@ import dev.starling.documents.OpenDocument;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.node.host.BridgedTopic;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
@@ -122,7 +123,7 @@ public final class DiscoveryOptions {
 
     private void applyAt(Endpoint otherwise, PeerOptions options) {
         if (listen.isEmpty()) {
-            DualStack.listenOnTcp(options, otherwise);
+            PeerSettings.of(options).listenOnTcp(otherwise);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));

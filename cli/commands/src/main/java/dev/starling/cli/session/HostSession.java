@@ -214,7 +214,7 @@ public final class HostSession implements AutoCloseable {
         }
         UserFolders.of(shell.environment()).filter(UserFolders::hasIdentity).ifPresent(folders -> {
             RememberedPeersFile file = new RememberedPeersFile(folders, bootstrap);
-            options.protocol(new RememberedPeers(file.read(), reached -> {
+            RememberedPeers.install(options, file.read(), reached -> {
                 try {
                     file.write(reached);
                 } catch (PeerException e) {
@@ -223,7 +223,7 @@ public final class HostSession implements AutoCloseable {
                         console.note("peers are not remembered for a start without DNS: " + e.getMessage());
                     }
                 }
-            }));
+            });
         });
     }
 

@@ -12,6 +12,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.listen.DualStack;
 import dev.starling.internal.host.listen.OptionalListeners;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerOptions;
@@ -172,7 +173,7 @@ public final class HostSettings {
 
     /** Listens on free QUIC ports, which traversal of symmetric NATs needs, or prints why that is impossible. */
     public static void listenOnQuic(PeerOptions options, Console console) {
-        options.protocol(new OptionalListeners(OptionalListeners.quicOn(DualStack.ALL_INTERFACES), console::note));
+        PeerSettings.of(options).listenIfPossible(OptionalListeners.quicOn(DualStack.ALL_INTERFACES), console::note);
     }
 
     /** Returns the state folder, or null. */

@@ -7,6 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.listen.OptionalListeners;
 import dev.starling.internal.host.netcheck.AddressScope;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.network.FleetRelay;
 import dev.starling.node.network.HostNetwork;
@@ -135,8 +136,8 @@ public final class TunnelHostOptions {
         } else {
             NetworkSettings.Listeners defaults = defaultListeners(nodes);
             defaults.required().forEach(address -> options.listen(address.toString()));
-            options.protocol(
-                    new OptionalListeners(defaults.optional(), staysOnLoopback(nodes) ? _ -> {} : console::note));
+            PeerSettings.of(options)
+                    .listenIfPossible(defaults.optional(), staysOnLoopback(nodes) ? _ -> {} : console::note);
         }
     }
 

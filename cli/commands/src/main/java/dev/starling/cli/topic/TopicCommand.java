@@ -22,6 +22,7 @@ import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.listen.DualStack;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.node.host.BridgedTopic;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -195,7 +196,7 @@ public final class TopicCommand extends CliCommand {
     private void apply(PeerOptions options) {
         boolean here = !mdns && bootstrap.addresses().stream().allMatch(TopicCommand::isLoopback);
         if (listen.isEmpty()) {
-            DualStack.listenOnTcp(options, here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES);
+            PeerSettings.of(options).listenOnTcp(here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));

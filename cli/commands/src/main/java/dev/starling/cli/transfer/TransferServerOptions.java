@@ -10,6 +10,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.internal.core.hostname.HostAndPort;
 import dev.starling.internal.core.text.Texts;
 import dev.starling.internal.host.listen.DualStack;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.peer.PeerOptions;
 import dev.starling.transfer.TransferOptions;
@@ -104,7 +105,7 @@ final class TransferServerOptions {
     /** Configures the underlying host. */
     void applyToHost(PeerOptions options, Console console) {
         if (!noListen) {
-            DualStack.listenOnTcp(options, DualStack.ALL_INTERFACES);
+            PeerSettings.of(options).listenOnTcp(DualStack.ALL_INTERFACES);
         }
         if (!bootstrap.addresses().isEmpty()) {
             HostSettings.listenOnQuic(options, console);

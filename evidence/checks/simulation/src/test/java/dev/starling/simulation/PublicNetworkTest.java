@@ -355,13 +355,13 @@ class PublicNetworkTest {
         open(9, small());
         List<List<Multiaddr>> saves = new ArrayList<>();
         Peer first = home(options ->
-                options.bootstrap(PublicIpfsNetwork.BOOTSTRAP).protocol(new RememberedPeers(List.of(), saves::add)));
+                RememberedPeers.install(options.bootstrap(PublicIpfsNetwork.BOOTSTRAP), List.of(), saves::add));
         world.run(ofSeconds(5));
         first.close();
         world.dns().dropQueries("_dnsaddr.bootstrap.libp2p.io");
 
-        Peer second = home(options -> options.bootstrap(PublicIpfsNetwork.BOOTSTRAP)
-                .protocol(new RememberedPeers(saves.getLast(), saves::add)));
+        Peer second = home(options ->
+                RememberedPeers.install(options.bootstrap(PublicIpfsNetwork.BOOTSTRAP), saves.getLast(), saves::add));
         await("a remembered node", ofSeconds(5), () -> !second.connections().isEmpty());
         assertThat(fetch(second, 1)).allMatch(seconds -> seconds < 10);
         assertThat(saves).noneMatch(List::isEmpty);

@@ -6,7 +6,9 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.core.retry.Backoff;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.libp2p.PeerBook;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -22,30 +24,24 @@ import org.jspecify.annotations.Nullable;
 public final class RememberedPeers implements HostProtocol {
     private static final Backoff INTERVALS = Backoff.exponential(SECOND, HOUR);
 
-    private final List<Multiaddr> earlier;
     private final Consumer<List<Multiaddr>> save;
     private Set<Multiaddr> saved;
     private int checks;
     private LinkLoop.@Nullable Timer timer;
 
-    /**
-     * @param earlier the addresses that an earlier run with the same bootstrap list has saved
-     * @param save replaces those addresses; it runs in a task, and may block
-     */
-    public RememberedPeers(List<Multiaddr> earlier, Consumer<List<Multiaddr>> save) {
-        this.earlier = List.copyOf(earlier);
+    private RememberedPeers(List<Multiaddr> earlier, Consumer<List<Multiaddr>> save) {
         this.save = save;
         saved = Set.copyOf(earlier);
     }
 
-    /** Returns the addresses of an earlier run, if one of the protocols has them. */
-    public static List<Multiaddr> among(List<HostProtocol> protocols) {
-        for (HostProtocol protocol : protocols) {
-            if (protocol instanceof RememberedPeers remembered) {
-                return remembered.earlier;
-            }
-        }
-        return List.of();
+    /**
+     * Makes a peer fall back on the addresses of an earlier run, and save its own.
+     *
+     * @param earlier the addresses that an earlier run with the same bootstrap list has saved
+     * @param save replaces those addresses; it runs in a task, and may block
+     */
+    public static void install(PeerOptions options, List<Multiaddr> earlier, Consumer<List<Multiaddr>> save) {
+        PeerSettings.of(options).rememberedAddresses(earlier).protocol(new RememberedPeers(earlier, save));
     }
 
     @Override

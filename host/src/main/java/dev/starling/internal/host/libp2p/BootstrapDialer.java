@@ -433,17 +433,16 @@ final class BootstrapDialer {
                 return;
             }
             if (!configured) {
-                requestConnection(Optional.of(peer), to, new FallbackCallback());
+                requestConnection(oneRound(Optional.of(peer), to), new FallbackCallback());
             } else if (hasRoomFor(peer)) {
-                requestConnection(Optional.of(peer), to, new DialCallback(Optional.of(peer), to));
+                dialConfigured(Optional.of(peer), to);
             }
         });
         // Addresses without a peer id may belong to different peers, so each is dialed separately.
         for (Multiaddr address : unnamed) {
             PeerId before = peersByAddress.get(address);
             if ((before == null || !connected.test(before)) && hasRoomFor(address)) {
-                requestConnection(
-                        Optional.empty(), List.of(address), new DialCallback(Optional.empty(), List.of(address)));
+                dialConfigured(Optional.empty(), List.of(address));
             }
         }
     }
@@ -453,11 +452,17 @@ final class BootstrapDialer {
                 || (dialedInRound.size() < PEERS_MAX && dialedInRound.add(peerOrAddress));
     }
 
-    private void requestConnection(Optional<PeerId> peer, List<Multiaddr> to, ConnectRequests.Callback callback) {
+    private void dialConfigured(Optional<PeerId> peer, List<Multiaddr> to) {
+        requestConnection(oneRound(peer, to).with(ConnectRequest.Option.TRUSTED), new DialCallback(peer, to));
+    }
+
+    private static ConnectRequest oneRound(Optional<PeerId> peer, List<Multiaddr> to) {
+        return new ConnectRequest(peer, to, DIAL_TIMEOUT_NS).with(ConnectRequest.Option.ONE_ROUND);
+    }
+
+    private void requestConnection(ConnectRequest request, ConnectRequests.Callback callback) {
         open++;
-        ConnectRequest request = new ConnectRequest(peer, to, DIAL_TIMEOUT_NS).with(ConnectRequest.Option.ONE_ROUND);
-        connect.accept(
-                callback instanceof DialCallback ? request.with(ConnectRequest.Option.TRUSTED) : request, callback);
+        connect.accept(request, callback);
     }
 
     /** The result of dialing a peer that is not configured, whose failure is therefore not the cause to report. */

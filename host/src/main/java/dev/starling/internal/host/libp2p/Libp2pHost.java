@@ -177,7 +177,7 @@ public final class Libp2pHost implements AutoCloseable {
         options.peerOptions().libp2pListenAddresses().forEach(this::bind);
         OptionalListeners.of(
                         options.peerOptions().defaultLibp2pListenAddresses(),
-                        options.peerOptions().protocols(),
+                        options.peerOptions().optionalListeners(),
                         links.world())
                 .forEach(this::listenIfPossible);
         hostAddresses.bind();

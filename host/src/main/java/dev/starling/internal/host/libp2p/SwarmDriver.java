@@ -5,7 +5,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.DefaultPending;
-import dev.starling.internal.host.bootstrap.RememberedPeers;
 import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.libp2p.identify.IdentifyRecorder;
@@ -108,7 +107,7 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
                 requests::submit);
         bootstrap = new BootstrapDialer(
                 options.peerOptions().libp2pBootstrap(),
-                RememberedPeers.among(options.peerOptions().protocols()),
+                options.peerOptions().rememberedAddresses(),
                 options.peerOptions().bootstrapRedialThreshold(),
                 options.peerOptions().wrongBootstrapListener(),
                 options.problems(),

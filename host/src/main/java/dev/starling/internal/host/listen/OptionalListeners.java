@@ -6,7 +6,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.protocol.HostProtocol;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Listen addresses without which a peer can run. It is passed to {@code PeerOptions.protocol}, and the host binds its
- * addresses after the required ones. A simulated world ignores them unless it is strict.
+ * Listen addresses without which a peer can run. The host binds them
+ * after the required ones. A simulated world ignores them unless it is strict.
  *
  * @param failures receives a message for each address that cannot be bound
  */
-public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> failures) implements HostProtocol {
+public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> failures) {
     private static final Multiaddr QUIC = Multiaddr.parse("/quic-v1");
 
     public OptionalListeners {
@@ -89,7 +88,7 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
 
     /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
     public static List<OptionalListeners> of(
-            List<Multiaddr> byDefault, List<HostProtocol> protocols, LinkDriver world) {
+            List<Multiaddr> byDefault, List<OptionalListeners> added, LinkDriver world) {
         List<OptionalListeners> all = new ArrayList<>();
         List<Multiaddr> defaults = new ArrayList<>(byDefault);
         for (Multiaddr address : List.copyOf(defaults)) {
@@ -103,9 +102,7 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
                             .toList(),
                     world::inform));
         }
-        protocols.stream()
-                .filter(OptionalListeners.class::isInstance)
-                .forEach(protocol -> all.add((OptionalListeners) protocol));
+        all.addAll(added);
         return all;
     }
 }

@@ -7,7 +7,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import java.util.function.Supplier;
 
 /**
- * Starts services that need the peer's bound addresses. It is passed to {@code PeerOptions.protocol}, so it also runs when a
+ * Starts services that need the peer's bound addresses. It is part of the peer's options, so it also runs when a
  * simulation restarts the peer. Unlike other protocols, it does not cause libp2p to start.
  */
 public interface StartupHook extends HostProtocol {

@@ -216,10 +216,7 @@ final class DefaultPeer implements InternalPeer {
     }
 
     List<StartupHook> startupHooks() {
-        return options.protocols().stream()
-                .filter(StartupHook.class::isInstance)
-                .map(StartupHook.class::cast)
-                .toList();
+        return options.startupHooks();
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.starling.internal.host.DatagramTap;
 import dev.starling.internal.host.PathDelay;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
+import dev.starling.internal.host.listen.OptionalListeners;
 import dev.starling.internal.host.listen.StartupHook;
 import dev.starling.internal.libp2p.liveness.Timing;
 import dev.starling.internal.nat.portmapping.PortMappingConfig;
@@ -64,6 +65,9 @@ public final class PeerSettings implements PeerOptions {
     private ConnectionGate gate = (remote, peer, outbound) -> true;
     private final List<Consumer<? super ConnectionEvent>> listeners = new ArrayList<>();
     private final List<HostProtocol> protocols = new ArrayList<>();
+    private final List<StartupHook> startupHooks = new ArrayList<>();
+    private final List<OptionalListeners> optionalListeners = new ArrayList<>();
+    private List<Multiaddr> rememberedAddresses = List.of();
     private Supplier<List<HostProtocol>> builtInProtocols = List::of;
     private boolean indexed;
     private Bytes clusterId = Bytes.EMPTY;
@@ -202,6 +206,51 @@ public final class PeerSettings implements PeerOptions {
     public PeerSettings protocol(HostProtocol value) {
         protocols.add(value);
         return this;
+    }
+
+    /** Adds a protocol that also runs when the listeners are bound, and does not cause libp2p to start. */
+    public PeerSettings startupHook(StartupHook hook) {
+        startupHooks.add(hook);
+        return protocol(hook);
+    }
+
+    public List<StartupHook> startupHooks() {
+        return List.copyOf(startupHooks);
+    }
+
+    /**
+     * Adds listen addresses without which the peer can run.
+     *
+     * @param failures receives a message for each address that cannot be bound
+     */
+    public PeerSettings listenIfPossible(List<Multiaddr> addresses, Consumer<String> failures) {
+        optionalListeners.add(new OptionalListeners(addresses, failures));
+        return this;
+    }
+
+    public List<OptionalListeners> optionalListeners() {
+        return List.copyOf(optionalListeners);
+    }
+
+    /** Listens on TCP, and if possible on its IPv6 counterpart. A failure of the latter is only counted. */
+    public PeerSettings listenOnTcp(Endpoint at) {
+        return listen(Multiaddr.of(at, "tcp").toString())
+                .listenIfPossible(OptionalListeners.ipv6Beside(at), failure -> {});
+    }
+
+    /** Listens on TCP, and if possible on IPv6 and on a free QUIC port, which the traversal of symmetric NATs needs. */
+    public PeerSettings listenOnTcpAndQuic(Endpoint at, Consumer<String> failures) {
+        return listen(Multiaddr.of(at, "tcp").toString()).listenIfPossible(OptionalListeners.beside(at, 0), failures);
+    }
+
+    /** Sets the addresses of the peers that an earlier run has reached, which are dialed if no bootstrap peer responds. */
+    public PeerSettings rememberedAddresses(List<Multiaddr> addresses) {
+        rememberedAddresses = List.copyOf(addresses);
+        return this;
+    }
+
+    public List<Multiaddr> rememberedAddresses() {
+        return rememberedAddresses;
     }
 
     /**
@@ -347,7 +396,8 @@ public final class PeerSettings implements PeerOptions {
         return !libp2pListenAddresses().isEmpty()
                 || !streamBootstrap.isEmpty()
                 || (!withSrp && !seeds.isEmpty())
-                || !protocols.stream().allMatch(StartupHook.class::isInstance)
+                || !optionalListeners.isEmpty()
+                || protocols.size() > startupHooks.size()
                 || mdns;
     }
 

@@ -3,7 +3,7 @@ package dev.starling.internal.sockets.quic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.listen.OptionalListeners;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.http.address.InterfaceAddresses;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
@@ -62,9 +62,10 @@ final class DefaultListenersTest {
         try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Multiaddr quic = Multiaddr.parse("/ip4/127.0.0.1/udp/" + taken.getLocalPort() + "/quic-v1");
 
-            Peer peer = world.peer(options -> options.srp(false)
+            Peer peer = world.peer(options -> PeerSettings.of(options)
+                    .srp(false)
                     .listen("/ip4/127.0.0.1/tcp/0")
-                    .protocol(new OptionalListeners(List.of(quic), notes::add)));
+                    .listenIfPossible(List.of(quic), notes::add));
 
             assertThat(peer.addresses()).singleElement().asString().contains("/tcp/");
             assertThat(notes).singleElement().asString().startsWith("continuing without the listener " + quic);
