@@ -1,12 +1,14 @@
 package dev.starling.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.internal.store.disk.HomeFolder;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,20 @@ class StatusCommandTest {
             }
             assertThat(socket).exists();
         }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void an_unreadable_runtime_folder_is_reported_once() throws Exception {
+        Path run = Files.createDirectories(HomeFolder.runtime(Map.of("HOME", folder.toString()))
+                .orElseThrow()
+                .resolve("run"));
+        Files.setPosixFilePermissions(run, Set.of());
+        assumeFalse(Files.isReadable(run), "root can read every folder");
+
+        Result status = new Cli().variable("HOME", folder.toString()).call("status");
+
+        assertThat(status.err()).containsOnlyOnce("no permission to read");
     }
 
     private Cli inProfile(String name) {

@@ -177,7 +177,10 @@ public final class RunningPeers {
     private static final class Query {
         private final Duration timeout;
         private final List<CompletableFuture<Response>> responses = new ArrayList<>();
+
+        /** The folders and the sockets, each of which several paths may lead to. */
         private final Set<Path> asked = new HashSet<>();
+
         private @Nullable Path profile;
 
         Query(Duration timeout) {
@@ -194,6 +197,9 @@ public final class RunningPeers {
         }
 
         void askFolder(Path folder) {
+            if (!asked.add(canonical(folder))) {
+                return;
+            }
             List<Path> entries = new ArrayList<>();
             try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, "*{" + SOCKET + "," + LINK + "}")) {
                 all.forEach(entries::add);
