@@ -36,6 +36,7 @@ import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.Transfers;
+import dev.starling.transfer.TransitRelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -300,6 +301,13 @@ final class FileStepsTest {
             assertThat(scenario.completed()).hasSize(operations);
             assertThat(receivers).allMatch(SampleFolder::isOn);
         });
+        // Only TCP keep-alive, which the simulator does not model, ends a pair whose clients go offline while they
+        // close.
+        TransitRelay relay = simulation.seedServices().transit().orElseThrow();
+        simulation.eventually(
+                "the transit relay has no connection",
+                DEADLINE,
+                () -> relay.counters().get("connections") == 0);
         Baseline.check(simulation);
     }
 }
