@@ -1,35 +1,39 @@
 package dev.starling.internal.sockets.udp;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.internal.host.listen.UdpPort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Collects a busy port's output, and joins consecutive datagrams of equal length to one endpoint, so that they can share a system call.
- * They stay in order for each endpoint. Confined to the loop's thread.
+ * Collects a busy port's output, and joins consecutive datagrams of equal length on one path, so that they can share a system call.
+ * They stay in order for each path. Confined to the loop's thread.
  */
 final class DatagramBatcher {
     /** Sends like {@link UdpPort#send}. */
     interface Sender {
-        void send(Endpoint to, byte[] batch, int length, int segmentBytes);
+        void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes);
     }
+
+    private record Path(@Nullable IpAddress from, Endpoint to) {}
 
     private static final int WAITING_MAX = 256;
 
     private final Sender sender;
     private final byte[] joined = new byte[SegmentOffload.BYTES_MAX];
-    private final Map<Endpoint, List<byte[]>> waiting = new LinkedHashMap<>();
+    private final Map<Path, List<byte[]>> waiting = new LinkedHashMap<>();
     private int count;
 
     DatagramBatcher(Sender sender) {
         this.sender = sender;
     }
 
-    void add(Endpoint to, byte[] data) {
-        waiting.computeIfAbsent(to, any -> new ArrayList<>()).add(data);
+    void add(@Nullable IpAddress from, Endpoint to, byte[] data) {
+        waiting.computeIfAbsent(new Path(from, to), any -> new ArrayList<>()).add(data);
         if (++count == WAITING_MAX) {
             flush();
         }
@@ -43,14 +47,14 @@ final class DatagramBatcher {
         }
     }
 
-    private void send(Endpoint to, List<byte[]> all) {
+    private void send(Path path, List<byte[]> all) {
         for (int from = 0; from < all.size(); ) {
             List<byte[]> batch = all.subList(from, end(all, from));
             byte[] first = batch.getFirst();
             if (batch.size() == 1) {
-                sender.send(to, first, first.length, first.length);
+                sender.send(path.from(), path.to(), first, first.length, first.length);
             } else {
-                sender.send(to, joined, join(batch), first.length);
+                sender.send(path.from(), path.to(), joined, join(batch), first.length);
             }
             from += batch.size();
         }

@@ -101,18 +101,22 @@ final class SocketTable {
 
     /** Sends or drops a datagram by the next {@link #flush}, and counts it. */
     void send(int number, Endpoint to, byte[] data) {
-        if (!open.containsKey(number)) {
+        UdpPort port = open.get(number);
+        if (port == null) {
             counts.add(UdpCounter.SEND_NO_SOCKET);
-        } else if (++sentInRound > AT_ONCE && batcher != null && number == DatagramLoop.MAIN) {
-            batcher.add(to, data);
+            return;
+        }
+        // The client may use another local address before the batch leaves.
+        IpAddress from = destinations.isEmpty() ? null : destinations.get(to);
+        if (++sentInRound > AT_ONCE && batcher != null && number == DatagramLoop.MAIN) {
+            batcher.add(from, to, data);
         } else {
-            sendNow(number, to, data, data.length, data.length);
+            port.send(from, to, data, data.length, data.length);
         }
     }
 
-    private void sendNow(int number, Endpoint to, byte[] batch, int length, int segmentBytes) {
-        IpAddress from = destinations.isEmpty() ? null : destinations.get(to);
-        Objects.requireNonNull(open.get(number)).send(from, to, batch, length, segmentBytes);
+    private void sendBatch(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+        Objects.requireNonNull(open.get(DatagramLoop.MAIN)).send(from, to, batch, length, segmentBytes);
     }
 
     /** Ends an iteration by sending the batched datagrams. */
@@ -120,8 +124,7 @@ final class SocketTable {
         if (batcher != null) {
             batcher.flush();
         } else if (sentInRound >= BUSY_DATAGRAMS && ++busyRounds == BUSY_ROUNDS && SegmentOffload.isPossible()) {
-            batcher = new DatagramBatcher(
-                    (to, batch, length, segmentBytes) -> sendNow(DatagramLoop.MAIN, to, batch, length, segmentBytes));
+            batcher = new DatagramBatcher(this::sendBatch);
         }
         sentInRound = 0;
     }

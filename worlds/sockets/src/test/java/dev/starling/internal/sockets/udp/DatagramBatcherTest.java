@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,10 +37,14 @@ class DatagramBatcherTest {
 
     @BeforeEach
     void be_busy() throws IOException {
+        openBusy(HERE);
+    }
+
+    private Endpoint openBusy(Endpoint local) throws IOException {
         ports = new SelectorPorts(2048, 64);
         counts = ports.counts;
         table = new SocketTable(ports, LoopOptions.DEFAULT);
-        table.open(DatagramLoop.MAIN, HERE, 1 << 20, false);
+        Endpoint main = table.open(DatagramLoop.MAIN, local, 1 << 20, true);
         Endpoint deaf = table.open(9, HERE, 1, false);
         while (counts.get(UdpCounter.SENT_IN_BATCHES) == 0
                 && !Thread.currentThread().isInterrupted()) {
@@ -45,6 +52,7 @@ class DatagramBatcherTest {
             table.flush();
         }
         table.close(9);
+        return main;
     }
 
     @AfterEach
@@ -94,6 +102,27 @@ class DatagramBatcherTest {
         }
         assertThat(counts.get(UdpCounter.SENT) - before).isEqualTo(9_000);
         assertThat(counts.get(UdpCounter.SENT_IN_BATCHES)).isGreaterThan(4_500);
+    }
+
+    @Test
+    void a_client_of_two_local_addresses_gets_each_response_from_the_address_that_it_has_asked() throws IOException {
+        close();
+        int port = openBusy(new Endpoint(IpAddress.ANY, 0)).port();
+        List<NioPort> readable = new ArrayList<>();
+        try (DatagramSocket client = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
+            client.setSoTimeout(20_000);
+            for (byte host = 1; host <= 4; host++) {
+                client.send(new DatagramPacket(new byte[] {host}, 1, new InetSocketAddress("127.0.0." + host, port)));
+                ports.select(20_000_000_000L, readable);
+                readable.forEach(socket -> table.receive(socket, table::send));
+            }
+            table.flush();
+            for (int i = 0; i < 4; i++) {
+                DatagramPacket response = new DatagramPacket(new byte[1], 1);
+                client.receive(response);
+                assertThat(response.getAddress().getHostAddress()).isEqualTo("127.0.0." + response.getData()[0]);
+            }
+        }
     }
 
     @Test
