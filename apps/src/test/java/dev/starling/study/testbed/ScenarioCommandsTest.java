@@ -1,11 +1,14 @@
 package dev.starling.study.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -233,6 +236,28 @@ class ScenarioCommandsTest {
         Result result = new Cli().call(words);
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).containsAnyOf(" cannot be combined with ", "--page requires snapshot or trace");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5000})
+    void a_comparison_has_the_limits_of_real_peers_although_simulated_ones_are_configured(int peers)
+            throws IOException {
+        file("config.toml", "[testbed]", "simulated = true", "peers = " + peers);
+        Result result = new Cli().variable("STARLING_HOME", folder.toString()).call("testbed", "compare");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err())
+                .contains("--peers takes 2 to 1000", "not " + peers)
+                .doesNotContain("--simulated");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no limit on open files")
+    void a_comparison_that_needs_too_many_open_files_is_refused() {
+        UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        assumeTrue(system.getMaxFileDescriptorCount() < 1_000_000, "the limit allows 1,000 fully linked peers");
+        Result result = new Cli().call("testbed", "compare", "--peers", "1000");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("a testbed of 1000 peers needs about 1000100 open files");
     }
 
     @Test

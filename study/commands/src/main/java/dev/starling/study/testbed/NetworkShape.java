@@ -1,6 +1,7 @@
 package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Audited;
+import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Parser;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
@@ -38,6 +39,22 @@ final class NetworkShape {
     long seed = 1;
 
     NetworkShape() {}
+
+    /**
+     * Throws a usage error unless the number of peers is between 2 and {@code most}.
+     *
+     * @param alternative the words that follow the range in the error
+     */
+    void checkPeers(CliCommand command, int most, String alternative) {
+        if (peers < 2 || peers > most) {
+            throw command.usage("--peers takes 2 to " + most + alternative + ", not " + peers);
+        }
+    }
+
+    /** Fails if this process may not open the sockets of this many real peers. */
+    void requireOpenFiles() {
+        OpenFileLimit.require(TestbedCommand.sockets(transport, peers, topology), "a testbed of " + peers + " peers");
+    }
 
     static final class TopologyConverter implements Parser<Topology>, Audited {
         @Override

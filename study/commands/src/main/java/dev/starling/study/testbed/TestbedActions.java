@@ -134,6 +134,9 @@ final class TestbedActions {
 
         @Override
         public int run(Console console) {
+            // The table [testbed] may name a number of peers that suits only its simulated runs.
+            network.checkPeers(this, TestbedCommand.PEERS_MAX, " in a comparison, which starts real peers");
+            network.requireOpenFiles();
             return new TestbedComparison(shell(), console)
                     .run(network.peers, network.transport, network.topology, network.seed);
         }

@@ -168,11 +168,10 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private void checkMainJob() {
-        int most = simulated ? SIMULATED_PEERS_MAX : PEERS_MAX;
-        if (network.peers < 2 || network.peers > most) {
-            throw usage("--peers takes 2 to " + most + (simulated ? "" : ", or up to 10000 with --simulated") + ", not "
-                    + network.peers);
-        }
+        network.checkPeers(
+                this,
+                simulated ? SIMULATED_PEERS_MAX : PEERS_MAX,
+                simulated ? "" : ", or up to 10000 with --simulated");
         tracing.check(this, record);
     }
 
@@ -196,9 +195,7 @@ public final class TestbedCommand extends CliCommand {
     private int mainJob(Console console) {
         checkMainJob();
         if (!simulated) {
-            OpenFileLimit.require(
-                    sockets(network.transport, network.peers, network.topology),
-                    "a testbed of " + network.peers + " peers");
+            network.requireOpenFiles();
         }
         Recording first = Recording.beginning(
                 simulated,
