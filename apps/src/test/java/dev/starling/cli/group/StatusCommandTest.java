@@ -72,6 +72,27 @@ class StatusCommandTest {
     }
 
     @Test
+    void a_link_to_a_socket_that_only_its_process_can_see_is_kept() throws Exception {
+        Path link = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.link");
+        Files.writeString(link, folder.resolve("container/run/99999.control") + "\n");
+        assertThat(cli().call("status").err()).contains("no host or seed of yours runs");
+        assertThat(link).exists();
+    }
+
+    @Test
+    @Tag("system")
+    void a_link_to_the_socket_of_a_killed_process_is_deleted() throws Exception {
+        Path socket = folder.resolve("99999.control");
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(socket))
+                .close();
+        Path link = Files.createDirectories(folder.resolve("starling/run")).resolve("99999.link");
+        Files.writeString(link, socket + "\n");
+        assertThat(cli().call("status").exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(link).doesNotExist();
+    }
+
+    @Test
     @Tag("system")
     void a_seed_without_a_home_folder_is_found_by_its_state_folder() throws Exception {
         String state = folder.resolve("seed").toString();

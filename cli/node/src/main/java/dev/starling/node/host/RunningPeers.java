@@ -78,7 +78,7 @@ public final class RunningPeers {
             }
         }
 
-        /** Opens a socket, preferably in the state folder, through which other users with access to that folder can ask too. */
+        /** Opens a socket, preferably in the state folder, where {@code status --state} finds it. Only this user and root can connect. */
         synchronized void listen(@Nullable Path state) {
             if (closed || socket != null) {
                 return;
@@ -156,7 +156,7 @@ public final class RunningPeers {
     }
 
     /**
-     * Asks the processes for their status, all at once, and deletes the entries of dead ones. Those of the caller's profile come first.
+     * Asks the processes for their status, all at once, and deletes the entries whose socket refuses connections. Those of the caller's profile come first.
      *
      * @param state asks only the process that uses this state folder; null asks all processes of this user
      */
@@ -239,8 +239,12 @@ public final class RunningPeers {
                 Message response = channel.request(request, ControlProtocol.OK, event -> {}, timeout);
                 return new Response(response.arguments(), otherProfile, Optional.empty());
             } catch (PeerException e) {
-                if (ControlChannel.isAbandoned(e) || !Files.exists(socket)) {
+                boolean dead = ControlChannel.isAbandoned(e);
+                if (dead) {
                     ifDead.run();
+                }
+                // A missing socket proves nothing: a process in a container has other paths and other process ids.
+                if (dead || !Files.exists(socket)) {
                     return new Response(List.of(), otherProfile, Optional.empty());
                 }
                 return Response.failed(process + " does not answer"
