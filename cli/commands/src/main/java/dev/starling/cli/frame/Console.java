@@ -52,10 +52,10 @@ public final class Console {
     }
 
     /** Prints a result as JSON or as text, and flushes it. The text must already be safe for a terminal. */
-    public void result(Supplier<JsonLine> line, Supplier<String> text) {
+    public void result(Supplier<JsonEvent> line, Supplier<String> text) {
         Consumer<String> above = editor;
         if (above == null) {
-            output.lineNow(json ? line.get().end() : text.get());
+            output.lineNow(json ? line.get().toJson() : text.get());
         } else {
             above.accept(text.get());
         }

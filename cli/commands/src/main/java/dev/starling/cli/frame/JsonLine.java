@@ -11,7 +11,7 @@ import tools.jackson.core.json.JsonFactory;
  * Builds a one-line JSON object with the fields in call order. Terminal control characters are escaped, so the line is
  * also safe to display.
  */
-public final class JsonLine {
+public final class JsonLine implements JsonEvent {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private final StringWriter text = new StringWriter(256);
@@ -107,6 +107,11 @@ public final class JsonLine {
     /** Escapes the terminal control characters in a line of JSON from another source. */
     public static String printable(String json) {
         return VisibleEscapes.in(json);
+    }
+
+    @Override
+    public String toJson() {
+        return end();
     }
 
     /** Finishes the object and returns it without a line terminator. This must be the last call. */

@@ -57,6 +57,11 @@ public final class Output {
         }
     }
 
+    /** Writes an event like {@link #line} and flushes it. */
+    public void lineNow(JsonEvent event) {
+        lineNow(event.toJson());
+    }
+
     /** Flushes the buffer. Throws the same exceptions as {@link #line}. */
     public void flush() {
         lock.lock();

@@ -2,6 +2,7 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TerminalText;
@@ -78,7 +79,7 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
     }
 
     /** Prints a result without blocking the caller. */
-    public void result(Supplier<JsonLine> line, Supplier<String> text) {
+    public void result(Supplier<JsonEvent> line, Supplier<String> text) {
         enqueue(() -> printResult(line, text));
     }
 
@@ -162,7 +163,7 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
         };
     }
 
-    private void printResult(Supplier<JsonLine> line, Supplier<String> text) {
+    private void printResult(Supplier<JsonEvent> line, Supplier<String> text) {
         try {
             console.result(line, text);
         } catch (Output.Closed | CommandFailed unwritable) {

@@ -3,7 +3,7 @@ package dev.starling.cli.transfer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSettings;
@@ -126,7 +126,7 @@ final class ContactGet extends InboxReport {
     }
 
     @Override
-    void result(Supplier<JsonLine> line, Supplier<String> text) {
+    void result(Supplier<JsonEvent> line, Supplier<String> text) {
         try {
             console.result(line, text);
         } catch (Output.Closed | CommandFailed e) {

@@ -3,7 +3,7 @@ package dev.starling.cli.transfer;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.OptionTrait;
@@ -156,7 +156,7 @@ public final class InboxOptions {
         }
 
         @Override
-        void result(Supplier<JsonLine> line, Supplier<String> text) {
+        void result(Supplier<JsonEvent> line, Supplier<String> text) {
             session.log().result(line, text);
         }
 

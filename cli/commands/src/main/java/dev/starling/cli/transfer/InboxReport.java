@@ -1,5 +1,6 @@
 package dev.starling.cli.transfer;
 
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
@@ -18,7 +19,7 @@ abstract class InboxReport implements Inbox.Listener {
     abstract String nameOf(PeerId sender);
 
     /** Prints a result. It runs on the thread of a transfer, which a failed output must not break. */
-    abstract void result(Supplier<JsonLine> line, Supplier<String> text);
+    abstract void result(Supplier<JsonEvent> line, Supplier<String> text);
 
     @Override
     public void accepted(PeerId sender, Listing listing) {

@@ -2,7 +2,7 @@ package dev.starling.study.sharing;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -21,7 +21,7 @@ record ResultPrinter(Console console, StopSignal stop) {
         return console.json();
     }
 
-    void print(Supplier<JsonLine> line, Supplier<String> text) {
+    void print(Supplier<JsonEvent> line, Supplier<String> text) {
         try {
             console.result(line, text);
         } catch (Output.Closed | CommandFailed e) {

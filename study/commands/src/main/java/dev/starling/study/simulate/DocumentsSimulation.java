@@ -3,6 +3,7 @@ package dev.starling.study.simulate;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.FractionConverter;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -75,7 +76,7 @@ final class DocumentsSimulation extends Simulation {
     }
 
     private static void printRun(Console console, DocumentsExperiment.Run run) {
-        Supplier<JsonLine> line = () -> JsonLine.event("run")
+        Supplier<JsonEvent> line = () -> JsonLine.event("run")
                 .with("seed", run.seed())
                 .with("peers", run.peers())
                 .with("equal", run.equal())

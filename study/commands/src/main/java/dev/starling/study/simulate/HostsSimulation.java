@@ -2,6 +2,7 @@ package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -79,7 +80,7 @@ final class HostsSimulation extends Simulation {
     }
 
     private static void printRun(Console console, HostsExperiment.Run run) {
-        Supplier<JsonLine> line = () -> JsonLine.event("run")
+        Supplier<JsonEvent> line = () -> JsonLine.event("run")
                 .with("seed", run.seed())
                 .with("hosts", run.hosts())
                 .with("connections", run.connections())
@@ -119,7 +120,7 @@ final class HostsSimulation extends Simulation {
         long heap =
                 runs.stream().mapToLong(HostsExperiment.Run::heapBytes).max().orElse(0);
         int failed = runs.stream().mapToInt(HostsExperiment.Run::failed).sum();
-        Supplier<JsonLine> line = () -> JsonLine.event("summary")
+        Supplier<JsonEvent> line = () -> JsonLine.event("summary")
                 .with("runs", runs.size())
                 .with("failed", failed)
                 .with("cpuSeconds", cpu)

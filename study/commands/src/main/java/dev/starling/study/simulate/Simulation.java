@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.lab.experiment.Crew;
@@ -61,7 +61,7 @@ abstract class Simulation extends CliCommand {
     abstract boolean run(Console console, Progress progress, long firstSeed, int count);
 
     /** Prints a result whose text would only repeat other lines if there is a single run. JSON always has both the runs and the summary. */
-    final void printUnlessRedundant(Console console, Supplier<JsonLine> line, Supplier<String> text) {
+    final void printUnlessRedundant(Console console, Supplier<JsonEvent> line, Supplier<String> text) {
         if (console.json() || count() > 1) {
             console.result(line, text);
         }

@@ -5,6 +5,7 @@ import static dev.starling.internal.core.util.Statistics.mean;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.FractionConverter;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -177,7 +178,7 @@ final class SrpSimulation extends Simulation {
     }
 
     private static void printRun(Console console, SrpExperiment.Run run) {
-        Supplier<JsonLine> line = () -> JsonLine.event("run")
+        Supplier<JsonEvent> line = () -> JsonLine.event("run")
                 .with("seed", run.seed())
                 .with("coverageAt2500ms", run.coverageAt2500ms())
                 .with("coverage", run.coverage())
@@ -212,7 +213,7 @@ final class SrpSimulation extends Simulation {
                 .mapToDouble(SrpExperiment.Run::lastDeliveryMs)
                 .max()
                 .orElse(Double.NaN);
-        Supplier<JsonLine> line = () -> JsonLine.event("summary")
+        Supplier<JsonEvent> line = () -> JsonLine.event("summary")
                 .with("runs", runs.size())
                 .with("coverageAt2500ms", early)
                 .with("coverage", late)

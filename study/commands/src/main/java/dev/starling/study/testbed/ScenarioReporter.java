@@ -2,6 +2,7 @@ package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -53,7 +54,7 @@ final class ScenarioReporter implements AutoCloseable {
         stop.check();
     }
 
-    void result(Supplier<JsonLine> json, Supplier<String> text) {
+    void result(Supplier<JsonEvent> json, Supplier<String> text) {
         console.result(json, text);
     }
 

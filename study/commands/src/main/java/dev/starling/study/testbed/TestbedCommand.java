@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -358,7 +359,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private static void summary(Console console, MainJob.Summary summary, List<String> problems, boolean ok) {
-        Supplier<JsonLine> line = () -> TestbedSummaryFormatter.snapshot(
+        Supplier<JsonEvent> line = () -> TestbedSummaryFormatter.snapshot(
                         JsonLine.event("summary")
                                 .with("world", summary.world())
                                 .with("transport", summary.transport())
