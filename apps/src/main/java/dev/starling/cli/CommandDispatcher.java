@@ -8,7 +8,7 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.CommonOptions;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.FailedEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
@@ -198,7 +198,7 @@ final class CommandDispatcher {
 
     private int version(boolean json) {
         BuildInfo build = BuildInfo.load();
-        print(json ? build.json().end() : String.join("\n", build.lines()));
+        print(json ? build.json().toJson() : String.join("\n", build.lines()));
         return ExitCode.DONE;
     }
 
@@ -228,7 +228,7 @@ final class CommandDispatcher {
     private void printJsonError(String sentence) {
         if (json) {
             try {
-                print(JsonLine.event("failed").with("error", sentence).end());
+                print(new FailedEvent(sentence).toJson());
             } catch (Output.Closed closed) {
                 // The error has already been written to stderr.
             }

@@ -3,7 +3,7 @@ package dev.starling.cli;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.transfer.Code;
 import java.util.Locale;
@@ -78,11 +78,9 @@ final class CompletionCommand extends CliCommand {
         String script = AutoComplete.bash("starling", CommandModel.tree(shell()))
                 + CODES.replace("FIRST WORDS", String.join(" ", Code.wordsAt(0)))
                         .replace("SECOND WORDS", String.join(" ", Code.wordsAt(1)));
-        console.result(
-                () -> JsonLine.event("completion")
-                        .with("shell", name.toString())
-                        .with("script", script),
-                script::stripTrailing);
+        console.result(() -> new CompletionEvent(name.toString(), script), script::stripTrailing);
         return ExitCode.DONE;
     }
+
+    record CompletionEvent(String shell, String script) implements JsonEvent {}
 }

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -100,7 +100,7 @@ public final class FindCommand extends CliCommand {
         boolean reached = session.reaches(found);
         List<String> addresses = addresses(found);
         console.result(
-                () -> json("found", found, addresses).with("reached", reached),
+                () -> new FoundEvent(found.id().toString(), addresses, reached),
                 () -> text(found, addresses, console)
                         + (reached ? "" : "\n  (the DHT lists these addresses, but the peer does not respond)"));
     }
@@ -127,7 +127,8 @@ public final class FindCommand extends CliCommand {
 
     private static void print(String event, KadPeer peer, Console console) {
         List<String> addresses = addresses(peer);
-        console.result(() -> json(event, peer, addresses), () -> text(peer, addresses, console));
+        console.result(
+                () -> new PeerEvent(event, peer.id().toString(), addresses), () -> text(peer, addresses, console));
     }
 
     /** Returns the addresses with the peer id appended, the form that every command accepts. */
@@ -137,14 +138,14 @@ public final class FindCommand extends CliCommand {
                 .toList();
     }
 
-    private static JsonLine json(String event, KadPeer peer, List<String> addresses) {
-        return JsonLine.event(event).with("peerId", peer.id().toString()).with("addresses", addresses);
-    }
-
     private static String text(KadPeer peer, List<String> addresses, Console console) {
         return console.paint().strong(peer.id().toString())
                 + (addresses.isEmpty()
                         ? " (no address known)"
                         : "\n  " + TerminalText.block(String.join("\n  ", addresses)));
     }
+
+    record FoundEvent(String peerId, List<String> addresses, boolean reached) implements JsonEvent {}
+
+    record PeerEvent(String event, String peerId, List<String> addresses) implements JsonEvent {}
 }

@@ -1,7 +1,7 @@
 package dev.starling.cli.dht;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
 
@@ -14,6 +14,8 @@ final class IpnsValuePrinter {
     }
 
     static void print(String value, Console console) {
-        console.result(() -> JsonLine.event("value").with("value", value), () -> TerminalText.inline(value));
+        console.result(() -> new ValueEvent(value), () -> TerminalText.inline(value));
     }
+
+    record ValueEvent(String value) implements JsonEvent {}
 }

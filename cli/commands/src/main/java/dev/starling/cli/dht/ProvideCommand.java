@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
@@ -123,7 +123,7 @@ public final class ProvideCommand extends CliCommand {
             int holders =
                     session.await(session.dht().startProviding(content.hash())).size();
             console.result(
-                    () -> JsonLine.event("provided").with("holders", holders),
+                    () -> new ProvidedEvent(holders),
                     () -> "provider record stored on " + holders + (holders == 1 ? " node: " : " nodes: ")
                             + session.host().peer().peerId() + " has " + content
                             + (once ? "" : "\n" + console.paint().faint("(press Ctrl-C to stop)")));
@@ -158,4 +158,6 @@ public final class ProvideCommand extends CliCommand {
             }
         }
     }
+
+    record ProvidedEvent(int holders) implements JsonEvent {}
 }

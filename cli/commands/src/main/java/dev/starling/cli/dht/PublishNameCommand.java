@@ -3,7 +3,7 @@ package dev.starling.cli.dht;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.dht.DhtOptions.Mode;
@@ -58,7 +58,7 @@ public final class PublishNameCommand extends CliCommand {
             String name = IpnsName.text(session.host().peer().peerId());
             int holders = session.await(session.dht().publishName(path)).size();
             console.result(
-                    () -> JsonLine.event("provided").with("holders", holders).with("name", name),
+                    () -> new ProvidedEvent(holders, name),
                     () -> console.paint().strong(name) + " points to " + path + "; record stored on " + holders
                             + (holders == 1 ? " node" : " nodes"));
             return ExitCode.DONE;
@@ -82,4 +82,6 @@ public final class PublishNameCommand extends CliCommand {
             throw usage("VALUE must be a path such as /ipfs/bafkrei…, not \"" + bare + '"');
         }
     }
+
+    record ProvidedEvent(int holders, String name) implements JsonEvent {}
 }

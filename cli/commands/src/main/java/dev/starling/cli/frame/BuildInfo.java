@@ -1,6 +1,7 @@
 package dev.starling.cli.frame;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The version of this build.
@@ -36,11 +37,11 @@ public record BuildInfo(String version, String commit) {
     }
 
     /** Returns the JSON form. */
-    public JsonLine json() {
-        JsonLine line = JsonLine.event("version").with("version", version);
-        return (commit.isEmpty() ? line.withNull("commit") : line.with("commit", commit))
-                .with("jdk", Runtime.version().toString())
-                .with("srp", SRP)
-                .with("libp2p", LIBP2P);
+    public JsonEvent json() {
+        return new VersionEvent(
+                version, commit.isEmpty() ? null : commit, Runtime.version().toString(), SRP, LIBP2P);
     }
+
+    record VersionEvent(String version, @Nullable String commit, String jdk, String srp, List<String> libp2p)
+            implements JsonEvent {}
 }

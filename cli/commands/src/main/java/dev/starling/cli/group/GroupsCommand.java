@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.OptionTraits;
@@ -106,8 +106,7 @@ public final class GroupsCommand extends CliCommand {
         profile.ifPresentOrElse(
                 folders -> GroupSecrets.deleteWithCopy(group, file, folders.owned()),
                 () -> GroupSecrets.delete(group, file));
-        console.result(
-                () -> JsonLine.event("deleted").with("group", name), () -> "deleted " + TerminalText.inline(name));
+        console.result(() -> new DeletedEvent(name), () -> "deleted " + TerminalText.inline(name));
     }
 
     /** Prints the groups of a name, oldest first. One whose secret is lost has no id. */
@@ -115,11 +114,12 @@ public final class GroupsCommand extends CliCommand {
         List<String> ids = group.secretFiles().stream().map(group::idOf).toList();
         for (String id : ids.isEmpty() ? List.of("") : ids) {
             console.result(
-                    () -> JsonLine.event("group")
-                            .with("group", group.name())
-                            .with("id", id)
-                            .with("folder", group.path().toString()),
+                    () -> new GroupEvent(group.name(), id, group.path().toString()),
                     () -> TerminalText.inline(group.name() + "  " + (id.isEmpty() ? "-" : id) + "  " + group.path()));
         }
     }
+
+    record DeletedEvent(String group) implements JsonEvent {}
+
+    record GroupEvent(String group, String id, String folder) implements JsonEvent {}
 }

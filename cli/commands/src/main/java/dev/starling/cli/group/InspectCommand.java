@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonWriter;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.VisibleEscapes;
@@ -138,6 +138,8 @@ public final class InspectCommand extends CliCommand {
 
     private void refuse(String error, String reason, Output out) {
         refused = true;
-        out.line(JsonLine.object().with("error", error).with("reason", reason).end());
+        out.line(JsonWriter.line(new Refusal(error, reason)));
     }
+
+    record Refusal(String error, String reason) {}
 }

@@ -1,6 +1,6 @@
 package dev.starling.cli.group;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.Bytes;
@@ -10,6 +10,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a received group message. */
@@ -20,22 +21,16 @@ final class MessageFormatter {
     private MessageFormatter() {}
 
     /** Formats the message as JSON. */
-    static JsonLine json(Message message, String cluster) {
-        JsonLine line = JsonLine.event("message").with("cluster", cluster);
-        if (message.verified() && !message.signer().isEmpty()) {
-            line.with("from", message.signer().hex());
-        } else {
-            line.withNull("from");
-        }
-        String text = utf8(message.payload());
-        if (text != null) {
-            line.with("text", text);
-        }
-        return line.with(
-                        "base64",
-                        Base64.getEncoder().encodeToString(message.payload().backingArray()))
-                .with("packetId", message.packetId().hex())
-                .with("hops", message.hops());
+    static JsonEvent json(Message message, String cluster) {
+        return new MessageEvent(
+                cluster,
+                message.verified() && !message.signer().isEmpty()
+                        ? message.signer().hex()
+                        : null,
+                Optional.ofNullable(utf8(message.payload())),
+                Base64.getEncoder().encodeToString(message.payload().backingArray()),
+                message.packetId().hex(),
+                message.hops());
     }
 
     /** Formats the message as one line that is safe for a terminal. */
@@ -64,4 +59,8 @@ final class MessageFormatter {
             return null;
         }
     }
+
+    record MessageEvent(
+            String cluster, @Nullable String from, Optional<String> text, String base64, String packetId, long hops)
+            implements JsonEvent {}
 }

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Admission;
@@ -180,11 +180,7 @@ public final class PublishCommand extends CliCommand {
         int held = publication.holders();
         int members = members(session, publication, until);
         console.result(
-                () -> JsonLine.event("published")
-                        .with("packetId", packetId.hex())
-                        .with("bytes", message.length)
-                        .with("holders", held)
-                        .with("members", members),
+                () -> new PublishedEvent(packetId.hex(), message.length, held, members),
                 () -> String.format(
                         Locale.ROOT,
                         "published %s (%d bytes), held by %d other %s%s",
@@ -258,4 +254,6 @@ public final class PublishCommand extends CliCommand {
         }
         return message;
     }
+
+    record PublishedEvent(String packetId, int bytes, int holders, int members) implements JsonEvent {}
 }

@@ -5,8 +5,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.VisibleEscapes;
 import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.status.HostText;
 import dev.starling.cli.status.LineWrap;
@@ -83,7 +83,7 @@ public final class StatusCommand extends CliCommand {
             console.out()
                     .lineNow(
                             console.json()
-                                    ? JsonLine.printable(host.toString())
+                                    ? VisibleEscapes.in(host.toString())
                                     : LineWrap.fit(HostText.of(host, console.paint(), brief), shell()));
         }
         if (console.json()) {

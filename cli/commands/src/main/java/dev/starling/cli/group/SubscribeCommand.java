@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
@@ -154,13 +154,7 @@ public final class SubscribeCommand extends CliCommand {
         String natType = reachability.natType();
         Endpoint endpoint = reachability.endpoint();
         if (console.json()) {
-            console.out()
-                    .lineNow(JsonLine.event("ready")
-                            .with("natType", natType)
-                            .with("address", endpoint.ip().toString())
-                            .with("port", endpoint.port())
-                            .with("invitation", invitation)
-                            .end());
+            console.out().lineNow(new ReadyEvent(natType, endpoint.ip().toString(), endpoint.port(), invitation));
         } else {
             console.note("others can join with  " + invitation);
             console.note("ready at " + endpoint + " (" + natType + "); waiting for messages of " + group.cluster
@@ -223,4 +217,6 @@ public final class SubscribeCommand extends CliCommand {
                 wanted == 1 ? "no message" : "fewer than " + wanted + " messages",
                 Durations.text(timeout == null ? LONG : timeout)));
     }
+
+    record ReadyEvent(String natType, String address, int port, String invitation) implements JsonEvent {}
 }

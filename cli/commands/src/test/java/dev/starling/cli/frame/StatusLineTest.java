@@ -40,7 +40,7 @@ class StatusLineTest {
         progress.at("linking", 190, 190);
         console.note("a note");
         progress.at("linking", 190, 190);
-        console.result(() -> JsonLine.event("saved"), () -> "a result");
+        console.result(() -> new FailedEvent("an error"), () -> "a result");
         progress.at("linking", 190, 190);
         new PrintStream(shell.statusLine().wrapTerminal(terminal), true, UTF_8).println("a log line");
         progress.at("pinging", 1, 2);
