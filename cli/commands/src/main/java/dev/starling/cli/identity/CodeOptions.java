@@ -3,7 +3,7 @@ package dev.starling.cli.identity;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.session.BootstrapOption;
@@ -103,7 +103,7 @@ final class CodeOptions {
             Exchange<T> exchange) {
         Optional<URI> mailbox = mailbox(command);
         Consumer<Code> named = code -> console.result(
-                () -> JsonLine.event("code").with("code", code.text()),
+                () -> new CodeEvent(code.text()),
                 () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, enter it after you "
                         + instruction
                         + mailbox.map(url -> " --relay-url " + url).orElse(""));
@@ -155,4 +155,6 @@ final class CodeOptions {
         options.connectTimeout(MAILBOX_TIMEOUT);
         options.onStatus(note -> console.note(note.replace("the sender", "the other side")));
     }
+
+    record CodeEvent(String code) implements JsonEvent {}
 }

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
@@ -152,7 +152,7 @@ public final class ConfigCommand extends CliCommand {
         ProfileEdit.reloadUp(this, console);
         String event = unset ? "removed" : "saved";
         console.result(
-                () -> JsonLine.event(event).with("name", dotted).with("config", changed.toString()),
+                () -> new ChangeEvent(event, dotted, changed.toString()),
                 () -> TerminalText.inline(event + " " + dotted + " in " + changed));
     }
 
@@ -211,16 +211,13 @@ public final class ConfigCommand extends CliCommand {
         Optional<Path> identity = folders.filter(UserFolders::hasIdentity).map(UserFolders::identityFile);
         Optional<Path> contacts = folders.map(UserFolders::contactsFile);
         console.result(
-                () -> with(
-                        with(with(JsonLine.event("profile"), "config", configurationFile()), "identity", identity),
-                        "contacts",
-                        contacts),
+                () -> new ProfileEvent(textOrNull(configurationFile()), textOrNull(identity), textOrNull(contacts)),
                 () -> row("config file", text(configurationFile())) + "\n" + row("identity", text(identity)) + "\n"
                         + row("contacts", text(contacts)) + "\n");
     }
 
-    private static JsonLine with(JsonLine line, String name, Optional<Path> path) {
-        return path.map(one -> line.with(name, one.toString())).orElseGet(() -> line.withNull(name));
+    private static @Nullable String textOrNull(Optional<Path> path) {
+        return path.map(Path::toString).orElse(null);
     }
 
     private static String text(Optional<Path> path) {
@@ -235,13 +232,14 @@ public final class ConfigCommand extends CliCommand {
         List<String> values = setting.values().stream()
                 .map(value -> withoutPassword(setting.key(), value))
                 .toList();
-        JsonLine line = JsonLine.event("setting")
-                .with("name", setting.name())
-                .with("values", setting.source() == Source.DEFAULT ? List.of() : values)
-                .with("source", setting.source().name().toLowerCase(Locale.ROOT))
-                .with("origin", setting.origin());
+
         console.result(
-                () -> problem == null ? line : line.with("problem", problem),
+                () -> new SettingEvent(
+                        setting.name(),
+                        setting.source() == Source.DEFAULT ? List.of() : values,
+                        setting.source().name().toLowerCase(Locale.ROOT),
+                        setting.origin(),
+                        Optional.ofNullable(problem)),
                 () -> row(setting.name(), values.isEmpty() ? "none" : String.join(", ", values)) + "  "
                         + console.paint().faint("(" + TerminalText.inline(setting.origin()) + ")")
                         + (problem == null ? "" : "\n" + console.paint().strong(row("", problem))));
@@ -264,4 +262,14 @@ public final class ConfigCommand extends CliCommand {
         }
         return value.replaceFirst("(?s)^((?:turn:|[a-z]+://)?[^:@]*):.*@", "$1:***@");
     }
+
+    record ChangeEvent(String event, String name, String config) implements JsonEvent {}
+
+    record ProfileEvent(
+            @Nullable String config,
+            @Nullable String identity,
+            @Nullable String contacts) implements JsonEvent {}
+
+    record SettingEvent(String name, List<String> values, String source, String origin, Optional<String> problem)
+            implements JsonEvent {}
 }

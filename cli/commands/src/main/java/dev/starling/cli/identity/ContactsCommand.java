@@ -6,7 +6,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.LockoutGuard;
@@ -54,13 +55,6 @@ public final class ContactsCommand extends ActionsCommand {
                         new Commands.Entry("remove", given -> new Remove(given, new ContactKeys(program))),
                         new Commands.Entry("ssh", SshCommand::new))),
                 "missing action: specify add, list, rename, remove or ssh");
-    }
-
-    static JsonLine json(String event, String name, Ticket ticket) {
-        return JsonLine.event(event)
-                .with("name", name)
-                .with("peerId", ticket.peerId().toString())
-                .with("ticket", ticket.toString());
     }
 
     /** Returns a name in its stored form, or throws a usage error. */
@@ -121,7 +115,9 @@ public final class ContactsCommand extends ActionsCommand {
             }
             Contacts.add(UserFolders.required(shell().environment()), stored, ticket, force);
             SshCommand.updateNames(this, console);
-            console.result(() -> json("contact", stored, ticket), () -> stored + " is " + ticket.peerId());
+            console.result(
+                    () -> new ContactEvent(new ContactFields(stored, ticket), Optional.empty()),
+                    () -> stored + " is " + ticket.peerId());
             return ExitCode.DONE;
         }
     }
@@ -142,8 +138,9 @@ public final class ContactsCommand extends ActionsCommand {
             Map<String, Ticket> all = contacts.all();
             int width = all.keySet().stream().mapToInt(String::length).max().orElse(0);
             all.forEach((name, ticket) -> console.result(
-                    () -> json("contact", name, ticket)
-                            .with("fleet", contacts.memberIds().contains(ticket.peerId())),
+                    () -> new ContactEvent(
+                            new ContactFields(name, ticket),
+                            Optional.of(contacts.memberIds().contains(ticket.peerId()))),
                     () -> TerminalText.inline(name)
                             + " ".repeat(width + 2 - name.length())
                             + ticket.peerId()
@@ -242,7 +239,7 @@ public final class ContactsCommand extends ActionsCommand {
             if (edited) {
                 ProfileEdit.reloadUp(this, console);
             }
-            console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
+            console.result(() -> new RemovedEvent(stored), () -> "removed " + stored);
             if (Contacts.readOrNone(shell().environment()).named(stored).isPresent()) {
                 console.note("every rule for " + stored
                         + " now admits the machine of your fleet with that name; 'starling config' shows the rules");
@@ -260,4 +257,8 @@ public final class ContactsCommand extends ActionsCommand {
             return ExitCode.DONE;
         }
     }
+
+    record RemovedEvent(String name) implements JsonEvent {}
+
+    record ContactEvent(@Inline ContactFields contact, Optional<Boolean> fleet) implements JsonEvent {}
 }

@@ -6,7 +6,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -104,8 +105,8 @@ public final class FleetCommand extends ActionsCommand {
                 return state.create(FleetKey.create(shell(), file, console), stored, own);
             });
             console.result(
-                    () -> ContactsCommand.json("created", stored, own)
-                            .with("key", file.keyPath().toString()),
+                    () -> new CreatedEvent(
+                            new ContactFields(stored, own), file.keyPath().toString()),
                     () -> console.paint().strong("created a fleet, in which this machine is " + stored)
                             + "\nits key is "
                             + TerminalText.inline(file.keyPath().toString())
@@ -155,7 +156,7 @@ public final class FleetCommand extends ActionsCommand {
                             options));
             SshCommand.updateNames(this, console);
             console.result(
-                    () -> ContactsCommand.json("added", stored, added),
+                    () -> new AddedEvent(new ContactFields(stored, added)),
                     () -> console.paint().strong(stored + " has joined the fleet"));
             console.note(
                     "back up " + key.file().keyPath() + " to a place outside the fleet; it now names this machine too");
@@ -192,10 +193,8 @@ public final class FleetCommand extends ActionsCommand {
             for (Member one : all) {
                 boolean self = state.self().equals(Optional.of(one.id()));
                 console.result(
-                        () -> ContactsCommand.json("member", one.name(), one.ticket())
-                                .with("self", self)
-                                .with("keyHolder", one.heldKey())
-                                .with("removed", one.removed()),
+                        () -> new MemberEvent(
+                                new ContactFields(one.name(), one.ticket()), self, one.heldKey(), one.removed()),
                         () -> TerminalText.inline(one.name())
                                 + " ".repeat(width + 2 - one.name().length())
                                 + one.id()
@@ -207,8 +206,7 @@ public final class FleetCommand extends ActionsCommand {
                     fleet.seeds().current().stream().map(Multiaddr::toString).toList();
             if (console.json() || !seeds.isEmpty()) {
                 console.result(
-                        () -> JsonLine.event("seeds").with("addrs", seeds),
-                        () -> TerminalText.inline("seeds: " + String.join(", ", seeds)));
+                        () -> new SeedsEvent(seeds), () -> TerminalText.inline("seeds: " + String.join(", ", seeds)));
             }
             return ExitCode.DONE;
         }
@@ -236,10 +234,21 @@ public final class FleetCommand extends ActionsCommand {
                 return state.leave();
             });
             console.result(
-                    () -> JsonLine.event("left"),
+                    () -> new LeftEvent(),
                     () ->
                             "left the fleet; its machines trust this one until you run 'starling fleet remove NAME' with the fleet key");
             return ExitCode.DONE;
         }
     }
+
+    record SeedsEvent(List<String> addrs) implements JsonEvent {}
+
+    record LeftEvent() implements JsonEvent {}
+
+    record CreatedEvent(@Inline ContactFields machine, String key) implements JsonEvent {}
+
+    record AddedEvent(@Inline ContactFields machine) implements JsonEvent {}
+
+    record MemberEvent(@Inline ContactFields machine, boolean self, boolean keyHolder, boolean removed)
+            implements JsonEvent {}
 }

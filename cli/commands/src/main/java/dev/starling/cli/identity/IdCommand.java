@@ -4,7 +4,7 @@ import dev.starling.cli.address.AnnouncedAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSettings;
@@ -89,9 +89,7 @@ public final class IdCommand extends CliCommand {
         // A QR code stores capitals more compactly, and the case of a ticket does not matter.
         boolean withQr = (qr || shell().outIsTerminal()) && text.length() <= QR_CHARS_MAX;
         console.result(
-                () -> JsonLine.event("id")
-                        .with("peerId", ticket.peerId().toString())
-                        .with("ticket", text),
+                () -> new IdEvent(ticket.peerId().toString(), text),
                 () -> (withQr ? QrCodeRenderer.lines(text.toUpperCase(Locale.ROOT)) : "") + "peer id  "
                         + ticket.peerId() + "\nticket   " + console.paint().strong(text));
         if (ticket.addresses().isEmpty() && ticket.bootstrap().isEmpty()) {
@@ -100,4 +98,6 @@ public final class IdCommand extends CliCommand {
         }
         return ExitCode.DONE;
     }
+
+    record IdEvent(String peerId, String ticket) implements JsonEvent {}
 }

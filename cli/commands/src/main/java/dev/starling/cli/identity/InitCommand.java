@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
@@ -347,14 +347,14 @@ public final class InitCommand extends CliCommand {
                 .map(UrlText::redact)
                 .toList();
         console.result(
-                () -> JsonLine.event("initialized")
-                        .with("peerId", identity.peerId().toString())
-                        .with("identity", key.toString())
-                        .with("config", config.toString())
-                        .with("bootstrap", bootstrap)
-                        .with("created", created)
-                        .with("verified", verified)
-                        .with("delegatedRouters", routers),
+                () -> new InitializedEvent(
+                        identity.peerId().toString(),
+                        key.toString(),
+                        config.toString(),
+                        bootstrap,
+                        created,
+                        verified,
+                        routers),
                 () -> console.paint()
                                 .strong((created ? "created the identity " : "kept the identity ") + identity.peerId())
                         + "\n  private key    " + TerminalText.inline(key.toString())
@@ -366,4 +366,14 @@ public final class InitCommand extends CliCommand {
                         + "\nnext, connect your own machines with 'starling fleet create NAME',"
                         + "\nor make a friend's machine known with 'starling pair NAME'");
     }
+
+    record InitializedEvent(
+            String peerId,
+            String identity,
+            String config,
+            List<String> bootstrap,
+            boolean created,
+            boolean verified,
+            List<String> delegatedRouters)
+            implements JsonEvent {}
 }

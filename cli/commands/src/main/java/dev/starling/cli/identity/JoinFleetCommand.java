@@ -4,6 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DhtMode;
@@ -132,7 +134,7 @@ final class JoinFleetCommand extends CliCommand {
                 FleetKey.activeIn(state).entry(own.peerId()).orElseThrow().name();
         List<String> others = state.others().stream().map(Member::name).sorted().toList();
         console.result(
-                () -> ContactsCommand.json("joined", joined, own).with("members", others),
+                () -> new JoinedEvent(new ContactFields(joined, own), others),
                 () -> console.paint().strong("joined the fleet as " + joined) + " (" + own.peerId()
                         + ")\nits other machines are " + String.join(", ", others));
         if (undelivered) {
@@ -246,4 +248,6 @@ final class JoinFleetCommand extends CliCommand {
                             + "; check that 'starling up' runs on a member and that this machine has the fleet's seed, or name a later member with --member");
         }
     }
+
+    record JoinedEvent(@Inline ContactFields machine, List<String> members) implements JsonEvent {}
 }

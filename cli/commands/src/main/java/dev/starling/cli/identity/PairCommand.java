@@ -4,6 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Shell;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.UserFolders;
@@ -104,9 +106,11 @@ public final class PairCommand extends CliCommand {
         Contacts.add(folders, contact, other, force);
         SshCommand.updateNames(this, console);
         console.result(
-                () -> ContactsCommand.json("paired", contact, other),
+                () -> new PairedEvent(new ContactFields(contact, other)),
                 () -> console.paint().strong("paired: " + contact + " is " + other.peerId())
                         + "\nthe other machine should show this one as " + own.peerId());
         return ExitCode.DONE;
     }
+
+    record PairedEvent(@Inline ContactFields contact) implements JsonEvent {}
 }

@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Strictness;
@@ -13,7 +14,6 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.LockoutGuard;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.TunnelHostOptions;
-import dev.starling.cli.status.Notices;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
@@ -100,9 +100,8 @@ final class RemoveMachineCommand extends CliCommand {
                 signed.members().stream().map(Member::name).sorted().toList());
         progress.unconfirmed().forEach(confirmed::remove);
         console.result(
-                () -> Notices.removal(machine, progress.unconfirmed())
-                        .with("confirmed", confirmed)
-                        .with("seeds", progress.seeds()),
+                () -> new RemovalEvent(
+                        machine.name(), machine.id().toString(), progress.unconfirmed(), confirmed, progress.seeds()),
                 () -> describe(machine.name(), self, confirmed, progress));
         if (storageProblem.isPresent() && !progress.unconfirmed().isEmpty()) {
             throw new CommandFailed("this machine has not stored the removal (" + storageProblem.get()
@@ -200,4 +199,8 @@ final class RemoveMachineCommand extends CliCommand {
             }
         }
     }
+
+    record RemovalEvent(
+            String name, String peerId, List<String> unconfirmed, List<String> confirmed, List<String> seeds)
+            implements JsonEvent {}
 }

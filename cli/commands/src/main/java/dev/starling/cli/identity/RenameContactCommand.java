@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.ProfileEdit;
 import dev.starling.encoding.PeerId;
@@ -68,8 +68,7 @@ final class RenameContactCommand extends CliCommand {
             renamePaired(folders, from, to, console);
         }
         SshCommand.updateNames(this, console);
-        console.result(
-                () -> JsonLine.event("renamed").with("name", to).with("from", from), () -> from + " is now " + to);
+        console.result(() -> new RenamedEvent(to, from), () -> from + " is now " + to);
         return ExitCode.DONE;
     }
 
@@ -87,4 +86,6 @@ final class RenameContactCommand extends CliCommand {
         ProfileEdit.reloadUp(this, console);
         Contacts.remove(folders, from);
     }
+
+    record RenamedEvent(String name, String from) implements JsonEvent {}
 }

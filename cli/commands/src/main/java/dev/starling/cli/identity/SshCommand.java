@@ -3,7 +3,7 @@ package dev.starling.cli.identity;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.SshConfig;
@@ -43,10 +43,7 @@ final class SshCommand extends CliCommand {
             config.install(shell().path("~/.ssh/config"));
         }
         console.result(
-                () -> JsonLine.event("ssh")
-                        .with("file", config.path().toString())
-                        .with("include", line)
-                        .with("installed", install),
+                () -> new SshEvent(config.path().toString(), line, install),
                 () -> install ? "~/.ssh/config includes " + config.path() + ", so 'ssh NAME' reaches a contact" : line);
         if (!install) {
             console.note("put this line at the top of ~/.ssh/config, or add --install");
@@ -64,4 +61,6 @@ final class SshCommand extends CliCommand {
             console.note(e.getMessage() + "; SSH keeps the earlier names until you run 'starling contacts ssh'");
         }
     }
+
+    record SshEvent(String file, String include, boolean installed) implements JsonEvent {}
 }

@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
@@ -231,15 +231,14 @@ public final class KeyCommand extends ActionsCommand {
         String cid = id.toCid().toString();
         String publicKey = PublicKey.ed25519(identity.publicKey()).encoded().hex();
         console.result(
-                () -> {
-                    JsonLine line = JsonLine.event(event)
-                            .with("type", "ed25519")
-                            .with("peerId", id.toString())
-                            .with("cid", cid)
-                            .with("srpId", identity.srpId().hex())
-                            .with("publicKey", publicKey);
-                    return written == null ? line : line.with("file", written.toString());
-                },
+                () -> new KeyEvent(
+                        event,
+                        "ed25519",
+                        id.toString(),
+                        cid,
+                        identity.srpId().hex(),
+                        publicKey,
+                        Optional.ofNullable(written).map(Path::toString)),
                 () -> {
                     TextStyle paint = console.paint();
                     String text = "peer id     " + paint.strong(id.toString()) + "\n"
@@ -249,4 +248,8 @@ public final class KeyCommand extends ActionsCommand {
                     return written == null ? text : text + "\nwritten to  " + TerminalText.block(written.toString());
                 });
     }
+
+    record KeyEvent(
+            String event, String type, String peerId, String cid, String srpId, String publicKey, Optional<String> file)
+            implements JsonEvent {}
 }

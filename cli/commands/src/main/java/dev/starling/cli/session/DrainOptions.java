@@ -3,11 +3,12 @@ package dev.starling.cli.session;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.DrainReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -93,14 +94,15 @@ public final class DrainOptions {
     private static void print(DrainReport report, Console console) {
         console.note("at shutdown, " + report);
         if (console.json()) {
-            console.out()
-                    .lineNow(JsonLine.event("cut-off")
-                            .with("operations", report.cutOff(), (line, work) -> {
-                                line.with("protocol", work.protocol()).with("outbound", work.outbound());
-                                work.remote().ifPresent(peer -> line.with("peer", peer.toString()));
-                            })
-                            .with("undeliveredBytes", report.undeliveredBytes())
-                            .end());
+            List<Operation> operations = report.cutOff().stream()
+                    .map(work -> new Operation(
+                            work.protocol(), work.outbound(), work.remote().map(Object::toString)))
+                    .toList();
+            console.out().lineNow(new CutOffEvent(operations, report.undeliveredBytes()));
         }
     }
+
+    record CutOffEvent(List<Operation> operations, long undeliveredBytes) implements JsonEvent {}
+
+    record Operation(String protocol, boolean outbound, Optional<String> peer) {}
 }

@@ -1,7 +1,9 @@
 package dev.starling.cli.session;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.identity.Identity;
@@ -153,8 +155,7 @@ final class HostKeeper {
 
     /** Returns the response to {@code starling status} of a command that is not listed as a host there. */
     List<String> activity() {
-        return List.of(ProfileStatusFields.add(JsonLine.event(ProfileStatusFields.ACTIVITY), survey())
-                .end());
+        return List.of(new ActivityEvent(ProfileStatusFields.of(survey())).toJson());
     }
 
     private void run() {
@@ -250,4 +251,7 @@ final class HostKeeper {
     void stop() {
         stopped.countDown();
     }
+
+    @Name(ProfileStatusFields.ACTIVITY)
+    record ActivityEvent(@Inline ProfileStatusFields.Activity activity) implements JsonEvent {}
 }

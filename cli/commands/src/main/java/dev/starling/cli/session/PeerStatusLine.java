@@ -1,6 +1,7 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -12,6 +13,7 @@ import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Builds the JSON line with which a running command responds to {@code starling status}. */
@@ -32,10 +34,11 @@ public final class PeerStatusLine {
     }
 
     public String text() {
-        return json().end();
+        return text(Optional.empty());
     }
 
-    JsonLine json() {
+    /** @param details a record with the further keys of this command */
+    String text(Optional<Record> details) {
         List<Multiaddr> addresses = Stream.concat(
                         peer.addresses().stream(),
                         Connectivity.confirmedAddresses(peer).stream()
@@ -43,19 +46,21 @@ public final class PeerStatusLine {
                 .distinct()
                 .toList();
         PeerStatus status = peer.status();
-        return JsonLine.event("status")
-                .with("command", command)
-                .with("pid", ProcessHandle.current().pid())
-                .with("uptimeS", world.elapsed().minus(began).toSeconds())
-                .with("peerId", peer.peerId().toString())
-                .with("libp2pPeerId", peer.peerId().toString())
-                .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
-                .with("reached", reached(withoutDoubtful(addresses)))
-                .with("nat", Connectivity.describeNat(peer).orElse(""))
-                .with("natType", status.natType())
-                .with("links", status.links().size())
-                .with("connections", peer.connections(), this::connection)
-                .within("counters", counters -> status.counters().forEach(counters::with));
+        return new StatusEvent(
+                        command,
+                        ProcessHandle.current().pid(),
+                        world.elapsed().minus(began).toSeconds(),
+                        peer.peerId().toString(),
+                        peer.peerId().toString(),
+                        addresses.stream().map(Multiaddr::toString).toList(),
+                        reached(withoutDoubtful(addresses)),
+                        Connectivity.describeNat(peer).orElse(""),
+                        status.natType(),
+                        status.links().size(),
+                        peer.connections().stream().map(this::connection).toList(),
+                        status.counters(),
+                        details)
+                .toJson();
     }
 
     private List<Multiaddr> withoutDoubtful(List<Multiaddr> addresses) {
@@ -88,17 +93,42 @@ public final class PeerStatusLine {
         return !ip.isWildcard() && !ip.isLoopback() && !ip.isPrivate();
     }
 
-    private void connection(JsonLine line, Connection connection) {
-        line.with("peerId", connection.remote().toString())
-                .with("address", connection.remoteAddress().toString())
-                .with("direction", connection.outbound() ? "outbound" : "inbound")
-                .with("path", connection.relayed() ? "relayed" : "direct")
-                .with("method", Connectivity.pathKind(peer, connection).code())
-                .with("streams", connection.streamCount());
-        Connectivity.whyPreferred(connection).ifPresent(reason -> line.with("reason", reason));
+    private ConnectionFields connection(Connection connection) {
         Map<String, Long> measured = connection.counters();
-        if (!measured.isEmpty()) {
-            line.within("quic", counters -> measured.forEach(counters::with));
-        }
+        return new ConnectionFields(
+                connection.remote().toString(),
+                connection.remoteAddress().toString(),
+                connection.outbound() ? "outbound" : "inbound",
+                connection.relayed() ? "relayed" : "direct",
+                Connectivity.pathKind(peer, connection).code(),
+                connection.streamCount(),
+                Connectivity.whyPreferred(connection),
+                measured.isEmpty() ? Optional.empty() : Optional.of(measured));
     }
+
+    record StatusEvent(
+            String command,
+            long pid,
+            long uptimeS,
+            String peerId,
+            String libp2pPeerId,
+            List<String> addrs,
+            String reached,
+            String nat,
+            String natType,
+            int links,
+            List<ConnectionFields> connections,
+            Map<String, Long> counters,
+            @Inline Optional<Record> details)
+            implements JsonEvent {}
+
+    record ConnectionFields(
+            String peerId,
+            String address,
+            String direction,
+            String path,
+            String method,
+            int streams,
+            Optional<String> reason,
+            Optional<Map<String, Long>> quic) {}
 }

@@ -2,7 +2,7 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.node.host.ControlClient;
@@ -76,7 +76,7 @@ public final class ProfileEdit {
         boolean running = reloadUp(command, console);
         String name = String.join(".", table);
         console.result(
-                () -> JsonLine.event("saved").with("name", name).with("config", file.toString()),
+                () -> new SavedEvent(name, file.toString()),
                 () -> TerminalText.inline("saved [" + name + "] in " + file));
         if (!running) {
             console.note("to run it, start 'starling up' or 'starling service install'");
@@ -93,4 +93,6 @@ public final class ProfileEdit {
         }
         return up.isPresent();
     }
+
+    record SavedEvent(String name, String config) implements JsonEvent {}
 }

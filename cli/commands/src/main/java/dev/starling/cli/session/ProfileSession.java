@@ -4,7 +4,6 @@ import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
@@ -173,13 +172,9 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
      * @param name the value of the field {@code command}
      * @param details adds the contacts, the tunnels and the problems
      */
-    public Registration showStatus(String name, ListeningHost host, Consumer<JsonLine> details) {
+    public Registration showStatus(String name, ListeningHost host, Supplier<Record> details) {
         PeerStatusLine peer = new PeerStatusLine(name, host.world(), host.peer());
-        Supplier<String> line = () -> {
-            JsonLine json = peer.json();
-            details.accept(json);
-            return json.end();
-        };
+        Supplier<String> line = () -> peer.text(Optional.of(details.get()));
         return process.map(self -> self.showPeer(shell.environment(), () -> List.of(line.get())))
                 .orElseGet(() -> RunningPeers.serve(shell.environment(), settings.state(), line));
     }

@@ -1,15 +1,20 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.frame.JsonLine;
+import static dev.starling.cli.frame.JsonEvent.nonEmpty;
+
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.internal.core.text.SettingHint;
 import dev.starling.node.host.HostStatus;
 import dev.starling.node.inbox.InboxStatus;
 import dev.starling.node.inbox.PartialTransfer;
 import dev.starling.node.profile.Contacts;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
-/** Adds a process's contacts and tunnels to its response to {@code starling status}, which merges those of all processes. */
+/** A process's contacts and tunnels in its response to {@code starling status}, which merges those of all processes. */
 public final class ProfileStatusFields {
     /** The event of a process that reports nothing but contacts and tunnels. */
     public static final String ACTIVITY = "activity";
@@ -23,76 +28,99 @@ public final class ProfileStatusFields {
 
     private ProfileStatusFields() {}
 
-    public static JsonLine add(JsonLine line, List<HostStatus> hosts) {
-        return line.with(
-                        CONTACTS,
-                        hosts.stream().flatMap(host -> host.contacts().stream()).toList(),
-                        ProfileStatusFields::contact)
-                .with(
-                        TUNNELS,
-                        hosts.stream().flatMap(host -> host.tunnels().stream()).toList(),
-                        ProfileStatusFields::tunnel);
+    public static Activity of(List<HostStatus> hosts) {
+        return new Activity(
+                hosts.stream()
+                        .flatMap(host -> host.contacts().stream())
+                        .map(ProfileStatusFields::contact)
+                        .toList(),
+                hosts.stream()
+                        .flatMap(host -> host.tunnels().stream())
+                        .map(ProfileStatusFields::tunnel)
+                        .toList());
     }
 
-    public static void addInbox(JsonLine line, InboxStatus inbox, Contacts contacts) {
-        line.within(INBOX, fields -> {
-            fields.with("event", INBOX)
-                    .with("path", inbox.folder().toString())
-                    .with("usedBytes", inbox.usedBytes())
-                    .with("limitBytes", inbox.bytesMax())
-                    .with("partials", inbox.partials(), (entry, partial) -> partial(entry, partial, contacts));
-            inbox.problem().ifPresent(problem -> fields.with("problem", problem));
-        });
+    public static JsonEvent inbox(InboxStatus inbox, Contacts contacts) {
+        return new InboxEvent(
+                inbox.folder().toString(),
+                inbox.usedBytes(),
+                inbox.bytesMax(),
+                inbox.partials().stream()
+                        .map(partial -> partial(partial, contacts))
+                        .toList(),
+                inbox.problem());
     }
 
-    private static void partial(JsonLine line, PartialTransfer partial, Contacts contacts) {
-        line.with("name", partial.name())
-                .with("path", partial.folder().toString())
-                .with("bytes", partial.bytes())
-                .with("running", partial.running())
-                .with("expiresMs", partial.expires().toEpochMilli());
-        partial.sender()
-                .ifPresent(sender -> line.with("from", contacts.nameOf(sender).orElseGet(sender::toString)));
+    private static Partial partial(PartialTransfer partial, Contacts contacts) {
+        return new Partial(
+                partial.name(),
+                partial.folder().toString(),
+                partial.bytes(),
+                partial.running(),
+                partial.expires().toEpochMilli(),
+                partial.sender().map(sender -> contacts.nameOf(sender).orElseGet(sender::toString)));
     }
 
-    private static void contact(JsonLine line, HostStatus.Contact contact) {
-        line.with("event", "contact")
-                .with("name", contact.name())
-                .with("peerId", contact.id().toString());
-        route(line, contact.route());
-        traffic(line, contact.traffic());
-        line.with("services", contact.services());
-        contact.lastSeen().ifPresent(time -> line.with("lastSeenMs", time.toEpochMilli()));
+    private static JsonEvent contact(HostStatus.Contact contact) {
+        return new ContactEvent(
+                contact.name(),
+                contact.id().toString(),
+                route(contact.route()),
+                traffic(contact.traffic()),
+                contact.services(),
+                contact.lastSeen().map(Instant::toEpochMilli));
     }
 
-    private static void tunnel(JsonLine line, HostStatus.Tunnel tunnel) {
-        line.with("event", "tunnel")
-                .with("name", tunnel.name())
-                .with("role", tunnel.exposed() ? "expose" : "forward")
-                .with("address", tunnel.address())
-                .with("peers", tunnel.peers());
-        tunnel.route().ifPresent(route -> route(line, route));
-        traffic(line, tunnel.traffic());
-        if (!tunnel.problem().isEmpty()) {
-            line.with("problem", tunnel.problem());
-        }
+    private static JsonEvent tunnel(HostStatus.Tunnel tunnel) {
+        return new TunnelEvent(
+                tunnel.name(),
+                tunnel.exposed() ? "expose" : "forward",
+                tunnel.address(),
+                tunnel.peers(),
+                tunnel.route().map(ProfileStatusFields::route),
+                traffic(tunnel.traffic()),
+                nonEmpty(tunnel.problem()));
     }
 
-    private static void route(JsonLine line, HostStatus.Route route) {
-        line.with("path", route.type().name().toLowerCase(Locale.ROOT));
-        if (!route.method().isEmpty()) {
-            line.with("method", route.method());
-        }
-        if (!route.reason().isEmpty()) {
-            line.with("reason", SettingHint.forCommand(route.reason(), option -> false));
-        }
-        route.roundTrip().ifPresent(time -> line.with("rttMs", Math.rint(time.toNanos() / 1e3) / MICROS_PER_MILLI));
+    private static Route route(HostStatus.Route route) {
+        return new Route(
+                route.type().name().toLowerCase(Locale.ROOT),
+                nonEmpty(route.method()),
+                nonEmpty(route.reason()).map(reason -> SettingHint.forCommand(reason, option -> false)),
+                route.roundTrip().map(time -> Math.rint(time.toNanos() / 1e3) / MICROS_PER_MILLI));
     }
 
-    private static void traffic(JsonLine line, HostStatus.Traffic traffic) {
-        line.with("connections", traffic.connections())
-                .with("waitingConnections", traffic.waiting())
-                .with("sentBytes", traffic.sentBytes())
-                .with("receivedBytes", traffic.receivedBytes());
+    private static Traffic traffic(HostStatus.Traffic traffic) {
+        return new Traffic(traffic.connections(), traffic.waiting(), traffic.sentBytes(), traffic.receivedBytes());
     }
+
+    public record Activity(List<JsonEvent> contacts, List<JsonEvent> tunnels) {}
+
+    record ContactEvent(
+            String name,
+            String peerId,
+            @Inline Route route,
+            @Inline Traffic traffic,
+            List<String> services,
+            Optional<Long> lastSeenMs)
+            implements JsonEvent {}
+
+    record TunnelEvent(
+            String name,
+            String role,
+            String address,
+            List<String> peers,
+            @Inline Optional<Route> route,
+            @Inline Traffic traffic,
+            Optional<String> problem)
+            implements JsonEvent {}
+
+    record Route(String path, Optional<String> method, Optional<String> reason, Optional<Double> rttMs) {}
+
+    record Traffic(long connections, long waitingConnections, long sentBytes, long receivedBytes) {}
+
+    record InboxEvent(String path, long usedBytes, long limitBytes, List<Partial> partials, Optional<String> problem)
+            implements JsonEvent {}
+
+    record Partial(String name, String path, long bytes, boolean running, long expiresMs, Optional<String> from) {}
 }

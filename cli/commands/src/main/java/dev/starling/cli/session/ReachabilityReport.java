@@ -1,6 +1,6 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.spi.InternalPeer;
@@ -43,8 +43,7 @@ public final class ReachabilityReport {
 
     /** Prints the event {@code reached}. */
     public static void print(TunnelLog log, List<String> addresses) {
-        log.result(
-                () -> JsonLine.event("reached").with("addrs", addresses), () -> "other peers can now reach this one");
+        log.result(() -> new ReachedEvent(addresses), () -> "other peers can now reach this one");
     }
 
     private void run() {
@@ -102,4 +101,6 @@ public final class ReachabilityReport {
     private static List<String> texts(List<Multiaddr> addresses) {
         return addresses.stream().map(Multiaddr::toString).toList();
     }
+
+    public record ReachedEvent(List<String> addrs) implements JsonEvent {}
 }

@@ -1,9 +1,11 @@
 package dev.starling.cli.session;
 
+import static dev.starling.cli.frame.JsonEvent.nonEmpty;
+
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
@@ -217,13 +219,18 @@ public final class TunnelLog implements Consumer<TunnelNotice>, AutoCloseable {
                 : "; " + known.adviceForRefused(refusal.peer());
     }
 
-    private JsonLine json(TunnelNotice event) {
-        JsonLine line = JsonLine.event("tunnel")
-                .with("state", event.kind().name().toLowerCase(Locale.ROOT))
-                .with("name", event.name())
-                .with("peerId", event.peer().toString())
-                .with("sentBytes", event.sentBytes())
-                .with("receivedBytes", event.receivedBytes());
-        return event.reason().isEmpty() ? line : line.with("reason", console.withOptions(event.reason()));
+    private JsonEvent json(TunnelNotice event) {
+        return new NoticeEvent(
+                event.kind().name().toLowerCase(Locale.ROOT),
+                event.name(),
+                event.peer().toString(),
+                event.sentBytes(),
+                event.receivedBytes(),
+                nonEmpty(event.reason()).map(console::withOptions));
     }
+
+    @Name("tunnel")
+    record NoticeEvent(
+            String state, String name, String peerId, long sentBytes, long receivedBytes, Optional<String> reason)
+            implements JsonEvent {}
 }

@@ -1,12 +1,12 @@
 package dev.starling.cli.status;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.frame.VisibleEscapes;
 import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.internal.core.text.SizeText;
 import dev.starling.node.chat.ChatBacklog;
 import dev.starling.node.fleet.FleetState;
-import dev.starling.node.fleet.Member;
 import dev.starling.node.inbox.NewFiles;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.UserFolders;
@@ -40,7 +40,7 @@ public final class Notices {
     }
 
     public void addProblem(String sentence) {
-        events.put(JsonLine.event("problem").with("message", sentence).end(), List.of("problem: " + sentence));
+        events.put(new ProblemEvent(sentence).toJson(), List.of("problem: " + sentence));
     }
 
     /** Adds what the profile's files show, whether or not a process runs. */
@@ -78,19 +78,11 @@ public final class Notices {
                     List<String> unconfirmed = fleet.unconfirmed(machine.id());
                     if (!unconfirmed.isEmpty()) {
                         events.put(
-                                removal(machine, unconfirmed).end(),
+                                new RemovalEvent(machine.name(), machine.id().toString(), unconfirmed).toJson(),
                                 List.of("removal of " + machine.name() + ": not confirmed by "
                                         + String.join(", ", unconfirmed)));
                     }
                 }));
-    }
-
-    /** Returns the event for a machine that a fleet has removed. */
-    public static JsonLine removal(Member machine, List<String> unconfirmed) {
-        return JsonLine.event("removal")
-                .with("name", machine.name())
-                .with("peerId", machine.id().toString())
-                .with("unconfirmed", unconfirmed);
     }
 
     private void addFiles(List<NewFiles.Entry> files, Contacts contacts) {
@@ -101,11 +93,7 @@ public final class Notices {
                     ? "new file from " + sender + ": " + file.path()
                     : "  … and " + (files.size() - FILES_SHOWN) + " more (--json shows all)";
             events.put(
-                    JsonLine.event("file")
-                            .with("path", file.path().toString())
-                            .with("from", sender)
-                            .with("timeMs", file.time().toEpochMilli())
-                            .end(),
+                    new FileEvent(file.path().toString(), sender, file.time().toEpochMilli()).toJson(),
                     i <= FILES_SHOWN ? List.of(text) : List.of());
         }
     }
@@ -114,13 +102,8 @@ public final class Notices {
         Optional<String> contact = contacts.nameOf(chat.peer());
         String name = contact.orElseGet(chat.peer()::toString);
         events.put(
-                JsonLine.event("messages")
-                        .with("name", name)
-                        .with("peerId", chat.peer().toString())
-                        .with("unread", chat.unread())
-                        .with("undelivered", chat.undelivered())
-                        .with("full", chat.full())
-                        .end(),
+                new MessagesEvent(name, chat.peer().toString(), chat.unread(), chat.undelivered(), chat.full())
+                        .toJson(),
                 List.of("messages with " + name + ": " + chat.unread() + " unread"
                         + (chat.full() ? " (further ones are refused)" : "")
                         + (chat.undelivered() > 0 ? ", " + chat.undelivered() + " not delivered yet" : "")
@@ -140,7 +123,7 @@ public final class Notices {
         if (partials.size() > PARTIALS_SHOWN) {
             lines.add("  … and " + (partials.size() - PARTIALS_SHOWN) + " more (--json shows all)");
         }
-        events.put(JsonLine.printable(inbox.toString()), lines);
+        events.put(VisibleEscapes.in(inbox.toString()), lines);
     }
 
     private static String partial(JsonNode transfer) {
@@ -167,4 +150,12 @@ public final class Notices {
                 .map(TerminalText::inline)
                 .toList();
     }
+
+    record ProblemEvent(String message) implements JsonEvent {}
+
+    record FileEvent(String path, String from, long timeMs) implements JsonEvent {}
+
+    record MessagesEvent(String name, String peerId, int unread, int undelivered, boolean full) implements JsonEvent {}
+
+    record RemovalEvent(String name, String peerId, List<String> unconfirmed) implements JsonEvent {}
 }

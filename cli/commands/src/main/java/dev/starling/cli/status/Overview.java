@@ -1,8 +1,8 @@
 package dev.starling.cli.status;
 
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.frame.VisibleEscapes;
 import dev.starling.internal.core.text.SizeText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class Overview {
 
     /** Returns the events {@code contact} and {@code tunnel}. */
     public List<String> json() {
-        return all().map(event -> JsonLine.printable(event.toString())).toList();
+        return all().map(event -> VisibleEscapes.in(event.toString())).toList();
     }
 
     private Stream<ObjectNode> all() {

@@ -120,7 +120,7 @@ final class ExposeRun implements ProfileSession.Listener, AutoCloseable {
         delegate = Optional.empty();
         hosting = true;
         status.close();
-        status = session.showStatus("host", host, line -> ProfileStatusFields.add(line, session.survey()));
+        status = session.showStatus("host", host, () -> ProfileStatusFields.of(session.survey()));
         report(() -> ReachabilityReport.start(host, network.bootstrap(), session.log()));
     }
 

@@ -1,6 +1,6 @@
 package dev.starling.cli.tunnel;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.encoding.Multiaddr;
@@ -15,12 +15,12 @@ import java.util.Optional;
 public final class TunnelLines {
     private TunnelLines() {}
 
-    public static JsonLine listening(Ticket ticket, List<Multiaddr> addresses, List<String> services) {
-        return JsonLine.event("listening")
-                .with("peerId", ticket.peerId().toString())
-                .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
-                .with("ticket", ticket.toString())
-                .with("services", services);
+    public static JsonEvent listening(Ticket ticket, List<Multiaddr> addresses, List<String> services) {
+        return new ListeningEvent(
+                ticket.peerId().toString(),
+                addresses.stream().map(Multiaddr::toString).toList(),
+                ticket.toString(),
+                services);
     }
 
     /** Returns a warning if no other machine can find or reach a host. */
@@ -39,11 +39,8 @@ public final class TunnelLines {
                         : tunnel.allowed().isEmpty() ? "no peer" : String.join(", ", tunnel.allowed()));
     }
 
-    public static JsonLine forwarding(TunnelAddress bound, String peer, String service) {
-        return JsonLine.event("forwarding")
-                .with("local", bound.toString())
-                .with("peer", peer)
-                .with("name", service);
+    public static JsonEvent forwarding(TunnelAddress bound, String peer, String service) {
+        return new ForwardingEvent(bound.toString(), peer, service);
     }
 
     public static String forwarded(TunnelAddress bound, String peer, String service, TextStyle paint) {
@@ -57,4 +54,9 @@ public final class TunnelLines {
                 : Optional.of("every machine that can reach " + bound + " uses your access to " + service
                         + "; to prevent that, listen on 127.0.0.1");
     }
+
+    record ListeningEvent(String peerId, List<String> addrs, String ticket, List<String> services)
+            implements JsonEvent {}
+
+    record ForwardingEvent(String local, String peer, String name) implements JsonEvent {}
 }

@@ -7,7 +7,7 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.tunnel.TunnelTables;
@@ -101,9 +101,7 @@ public final class ServiceCommand extends ActionsCommand {
                     this::launcher, arguments(), environment.variables(), ServiceProcess.log(shell().environment())));
             if (print) {
                 console.result(
-                        () -> JsonLine.event("service")
-                                .with("manager", options.manager.toString())
-                                .with("content", content),
+                        () -> new ServiceEvent(options.manager.toString(), content),
                         () -> TerminalText.block(content.stripTrailing()));
                 return ExitCode.DONE;
             }
@@ -126,10 +124,8 @@ public final class ServiceCommand extends ActionsCommand {
                 installer.start();
             }
             console.result(
-                    () -> JsonLine.event("installed")
-                            .with("manager", options.manager.toString())
-                            .with("file", service.file().toString())
-                            .with("started", !noStart),
+                    () -> new InstalledEvent(
+                            options.manager.toString(), service.file().toString(), !noStart),
                     () -> TerminalText.inline("wrote " + service.file())
                             + (noStart ? "" : "\n'starling up' runs now, and starts at each login"));
             console.note("its log is in " + service.describeLog());
@@ -178,11 +174,15 @@ public final class ServiceCommand extends ActionsCommand {
             UserService service = UserService.of(options.manager, shell().environment());
             boolean existed = new ServiceInstaller(service, options.timeout, console::note).remove();
             console.result(
-                    () -> JsonLine.event("uninstalled")
-                            .with("file", service.file().toString())
-                            .with("existed", existed),
+                    () -> new UninstalledEvent(service.file().toString(), existed),
                     () -> TerminalText.inline((existed ? "removed " : "there is no service at ") + service.file()));
             return ExitCode.DONE;
         }
     }
+
+    record ServiceEvent(String manager, String content) implements JsonEvent {}
+
+    record InstalledEvent(String manager, String file, boolean started) implements JsonEvent {}
+
+    record UninstalledEvent(String file, boolean existed) implements JsonEvent {}
 }

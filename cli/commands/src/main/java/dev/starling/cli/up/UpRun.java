@@ -3,7 +3,9 @@ package dev.starling.cli.up;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.DrainOptions;
@@ -144,11 +146,10 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         return network.settings().network().bootstrap();
     }
 
-    private void describe(JsonLine line) {
-        ProfileStatusFields.add(line, List.of(HostStatus.of(host.tunnels(), links, services)));
-        parts.inbox().ifPresent(inbox -> ProfileStatusFields.addInbox(line, inbox.status(), session.contacts()));
-        line.with(
-                ProfileStatusFields.PROBLEMS,
+    private StatusFields describe() {
+        return new StatusFields(
+                ProfileStatusFields.of(List.of(HostStatus.of(host.tunnels(), links, services))),
+                parts.inbox().map(inbox -> ProfileStatusFields.inbox(inbox.status(), session.contacts())),
                 Stream.of(
                                 network.problems(),
                                 problems.all(),
@@ -324,11 +325,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         }
         if (next.tables().mistakes().isEmpty()) {
             List<String> names = services.exposedNames();
-            log.result(
-                    () -> JsonLine.event("reloaded")
-                            .with("services", names)
-                            .with("needRestart", next.needRestart(initial)),
-                    () -> "reloaded the configuration");
+            log.result(() -> new ReloadedEvent(names, next.needRestart(initial)), () -> "reloaded the configuration");
         } else {
             log.note("the valid parts of the file have replaced the previous configuration");
         }
@@ -373,11 +370,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     @Override
     public void exposed(TunnelDeclaration tunnel) {
         print(() -> log.result(
-                () -> JsonLine.event("exposed")
-                        .with("name", tunnel.name())
-                        .with("target", tunnel.target().toString())
-                        .with("allow", tunnel.allowed())
-                        .with("public", tunnel.everyone()),
+                () -> new ExposedEvent(tunnel.name(), tunnel.target().toString(), tunnel.allowed(), tunnel.everyone()),
                 () -> TunnelLines.exposed(tunnel, console.paint())));
     }
 
@@ -391,9 +384,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
 
     @Override
     public void removed(String table) {
-        print(() -> log.result(
-                () -> JsonLine.event("removed").with("table", table),
-                () -> TerminalText.inline("[" + table + "] has ended")));
+        print(() -> log.result(() -> new RemovedEvent(table), () -> TerminalText.inline("[" + table + "] has ended")));
     }
 
     @Override
@@ -422,4 +413,17 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         links.close();
         running.close();
     }
+
+    record ReloadedEvent(List<String> services, List<String> needRestart) implements JsonEvent {}
+
+    record ExposedEvent(
+            String name,
+            String target,
+            List<String> allow,
+            @Name("public") boolean everyone) implements JsonEvent {}
+
+    record RemovedEvent(String table) implements JsonEvent {}
+
+    record StatusFields(
+            @Inline ProfileStatusFields.Activity activity, Optional<JsonEvent> inbox, List<String> problems) {}
 }
