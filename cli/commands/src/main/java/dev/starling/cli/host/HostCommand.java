@@ -5,7 +5,7 @@ import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.DhtMode;
@@ -256,11 +256,11 @@ public final class HostCommand extends CliCommand {
         List<String> addresses =
                 peer.addresses().stream().map(Multiaddr::toString).toList();
         console.result(
-                () -> JsonLine.event("listening")
-                        .with("peerId", peer.peerId().toString())
-                        .with("addrs", addresses),
+                () -> new ListeningEvent(peer.peerId().toString(), addresses),
                 () -> console.paint().strong("host " + peer.peerId() + " listens on") + "\n  "
                         + String.join("\n  ", addresses)
                         + "\n" + console.paint().faint("(press Ctrl-C to stop)"));
     }
+
+    record ListeningEvent(String peerId, List<String> addrs) implements JsonEvent {}
 }

@@ -1,13 +1,17 @@
 package dev.starling.cli.host;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.ReachabilityReport;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -114,49 +118,39 @@ final class HostEventPrinter implements AutoCloseable {
                 console.result(() -> json(event), () -> text(event));
             case QueuedEvent.Reached(List<String> addresses) ->
                 console.result(
-                        () -> JsonLine.event("reached").with("addrs", addresses),
+                        () -> new ReachabilityReport.ReachedEvent(addresses),
                         () -> "reached    at " + String.join("\n           at ", addresses));
         }
     }
 
-    private static JsonLine json(ConnectionEvent event) {
+    private static JsonEvent json(ConnectionEvent event) {
         return switch (event) {
-            case ConnectionEvent.Opened(Connection connection) -> connection("open", connection);
+            case ConnectionEvent.Opened(Connection connection) -> connection("open", connection, Optional.empty());
             case ConnectionEvent.Closed(Connection connection, String code, String reason) ->
-                connection("closed", connection).with("code", code).with("reason", reason);
+                connection("closed", connection, Optional.of(new Cause(code, reason)));
             case ConnectionEvent.Refused(Multiaddr remote, String code, String reason) ->
-                JsonLine.event("connection")
-                        .with("state", "refused")
-                        .with("address", remote.toString())
-                        .with("code", code)
-                        .with("reason", reason);
+                new RefusedEvent("refused", remote.toString(), code, reason);
             case ConnectionEvent.Identified(Connection connection, Connection.Identified identified, boolean pushed) ->
-                IdentifyCommand.fields(JsonLine.event("identified"), connection, identified)
-                        .with("pushed", pushed);
+                IdentifyCommand.json(connection, identified, Optional.of(pushed));
             case ConnectionEvent.StreamOpened(Connection connection, String protocol, boolean outbound) ->
-                stream("open", connection, protocol, outbound);
+                new StreamEvent(
+                        "open", connection.remote().toString(), protocol, direction(outbound), Optional.empty());
             case ConnectionEvent.StreamClosed(Connection connection, String protocol, boolean outbound, String code) ->
-                stream("closed", connection, protocol, outbound).with("code", code);
+                new StreamEvent(
+                        "closed", connection.remote().toString(), protocol, direction(outbound), Optional.of(code));
         };
     }
 
-    private static JsonLine connection(String state, Connection connection) {
-        return JsonLine.event("connection")
-                .with("state", state)
-                .with("peerId", connection.remote().toString())
-                .with("address", connection.remoteAddress().toString())
-                .with("direction", direction(connection.outbound()))
-                .with("security", connection.security())
-                .with("muxer", connection.muxer())
-                .with("earlyMuxer", connection.earlyMuxer());
-    }
-
-    private static JsonLine stream(String state, Connection connection, String protocol, boolean outbound) {
-        return JsonLine.event("stream")
-                .with("state", state)
-                .with("peerId", connection.remote().toString())
-                .with("protocol", protocol)
-                .with("direction", direction(outbound));
+    private static JsonEvent connection(String state, Connection connection, Optional<Cause> cause) {
+        return new ConnectionStateEvent(
+                state,
+                connection.remote().toString(),
+                connection.remoteAddress().toString(),
+                direction(connection.outbound()),
+                connection.security(),
+                connection.muxer(),
+                connection.earlyMuxer(),
+                cause);
     }
 
     private static String direction(boolean outbound) {
@@ -192,4 +186,24 @@ final class HostEventPrinter implements AutoCloseable {
     private static String agent(Connection.Identified identified) {
         return identified.message().agentVersion().map(TerminalText::inline).orElse("(no agent)");
     }
+
+    @Name("connection")
+    record ConnectionStateEvent(
+            String state,
+            String peerId,
+            String address,
+            String direction,
+            String security,
+            String muxer,
+            boolean earlyMuxer,
+            @Inline Optional<Cause> cause)
+            implements JsonEvent {}
+
+    record Cause(String code, String reason) {}
+
+    @Name("connection")
+    record RefusedEvent(String state, String address, String code, String reason) implements JsonEvent {}
+
+    record StreamEvent(String state, String peerId, String protocol, String direction, Optional<String> code)
+            implements JsonEvent {}
 }

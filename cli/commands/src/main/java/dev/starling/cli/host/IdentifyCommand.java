@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
@@ -19,6 +19,7 @@ import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.Connection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,45 +75,32 @@ public final class IdentifyCommand extends CliCommand {
                     .orElseThrow(() -> new CommandFailed(to + " is connected but sent no identify message within "
                             + Durations.text(settings.timeout) + "; wait longer with --timeout"));
             console.result(
-                    () -> fields(JsonLine.event("identified"), connection, identified),
+                    () -> json(connection, identified, Optional.empty()),
                     () -> text(console.paint(), connection, identified));
             return ExitCode.DONE;
         }
     }
 
-    /** Adds the identify message and the connection's properties to a JSON line. */
-    static JsonLine fields(JsonLine line, Connection connection, Connection.Identified identified) {
+    /** Returns the event with the identify message and the connection's properties. */
+    static JsonEvent json(Connection connection, Connection.Identified identified, Optional<Boolean> pushed) {
         IdentifyMessage message = identified.message();
-        line.with("peerId", connection.remote().toString());
-        optional(line, "agent", message.agentVersion().orElse(null));
-        optional(line, "protocolVersion", message.protocolVersion().orElse(null));
-        line.with("protocols", message.protocols());
-        line.with("addrs", texts(message.listenAddresses()));
-        optional(
-                line,
-                "observedAddr",
-                message.observedAddress().map(Multiaddr::toString).orElse(null));
-        optional(
-                line,
-                "keyType",
+        return new IdentifiedEvent(
+                connection.remote().toString(),
+                message.agentVersion().orElse(null),
+                message.protocolVersion().orElse(null),
+                message.protocols(),
+                texts(message.listenAddresses()),
+                message.observedAddress().map(Multiaddr::toString).orElse(null),
                 message.key()
                         .map(key -> key.type().name().toLowerCase(Locale.ROOT))
-                        .orElse(null));
-        optional(
-                line, "publicKey", message.key().map(key -> key.encoded().hex()).orElse(null));
-        return line.with("security", connection.security())
-                .with("muxer", connection.muxer())
-                .with("earlyMuxer", connection.earlyMuxer())
-                .with("record", message.record().isPresent())
-                .with("recordVerified", identified.recordVerified());
-    }
-
-    private static void optional(JsonLine line, String name, @Nullable String value) {
-        if (value == null) {
-            line.withNull(name);
-        } else {
-            line.with(name, value);
-        }
+                        .orElse(null),
+                message.key().map(key -> key.encoded().hex()).orElse(null),
+                connection.security(),
+                connection.muxer(),
+                connection.earlyMuxer(),
+                message.record().isPresent(),
+                identified.recordVerified(),
+                pushed);
     }
 
     private static List<String> texts(List<Multiaddr> addresses) {
@@ -152,4 +140,21 @@ public final class IdentifyCommand extends CliCommand {
     private static void row(StringBuilder text, String name, String value) {
         text.append(String.format(Locale.ROOT, "\n  %-11s %s", name, value));
     }
+
+    record IdentifiedEvent(
+            String peerId,
+            @Nullable String agent,
+            @Nullable String protocolVersion,
+            List<String> protocols,
+            List<String> addrs,
+            @Nullable String observedAddr,
+            @Nullable String keyType,
+            @Nullable String publicKey,
+            String security,
+            String muxer,
+            boolean earlyMuxer,
+            boolean record,
+            boolean recordVerified,
+            Optional<Boolean> pushed)
+            implements JsonEvent {}
 }

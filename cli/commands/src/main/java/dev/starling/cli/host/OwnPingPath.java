@@ -1,6 +1,5 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import java.time.Duration;
@@ -30,8 +29,8 @@ record OwnPingPath(HostSession session, PathWatch paths, HostSession.TimedConnec
     }
 
     @Override
-    public JsonLine fields(JsonLine summary) {
-        return paths.fields(summary, first.connection());
+    public Fields fields() {
+        return paths.fields(first.connection());
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.starling.cli.host;
 import static dev.starling.internal.core.util.Nanos.MS;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
@@ -13,8 +12,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records when relayed and direct connections to a peer open. A relayed connection is often followed by a direct one.
@@ -62,20 +61,18 @@ final class PathWatch {
                 .orElse(first);
     }
 
-    /** Adds the current path, and the time that each kind of connection took, to a JSON line. */
-    JsonLine fields(JsonLine line, Connection first) {
+    PingPath.Fields fields(Connection first) {
         Connection now = best(first);
-        line.with("path", now.relayed() ? "relayed" : "direct");
-        line.with("method", Connectivity.pathKind(session.peer(), now).code());
-        Connectivity.whyRelayed(session.peer(), now)
-                .ifPresent(why -> line.with("whyRelayed", console.withOptions(why)));
-        time(line, "relayedMs", Optional.ofNullable(relayed.get(first.remote())));
-        time(line, "directMs", Optional.ofNullable(direct.get(first.remote())));
-        return line;
+        return new PingPath.Fields(
+                now.relayed() ? "relayed" : "direct",
+                Connectivity.pathKind(session.peer(), now).code(),
+                Connectivity.whyRelayed(session.peer(), now).map(console::withOptions),
+                millis(relayed.get(first.remote())),
+                millis(direct.get(first.remote())));
     }
 
-    private static void time(JsonLine line, String name, Optional<Duration> after) {
-        after.ifPresentOrElse(time -> line.with(name, time.toNanos() / (double) MS), () -> line.withNull(name));
+    private static @Nullable Double millis(@Nullable Duration time) {
+        return time == null ? null : time.toNanos() / (double) MS;
     }
 
     /** Describes the path as text. */

@@ -8,7 +8,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
@@ -145,18 +145,18 @@ public final class PerfCommand extends CliCommand {
         double up = perSecond(result.uploadBytes(), result.upload());
         double down = perSecond(result.downloadBytes(), result.download());
         console.result(
-                () -> JsonLine.event("perf")
-                        .with("run", run)
-                        .with("uploadBytes", result.uploadBytes())
-                        .with("downloadBytes", result.downloadBytes())
-                        .with("uploadSeconds", seconds(result.upload()))
-                        .with("downloadSeconds", seconds(result.download()))
-                        .with("uploadBytesPerSecond", up)
-                        .with("downloadBytesPerSecond", down)
-                        .with("timeToFirstByteMs", ms(measured.firstByte()))
-                        .with("connectMs", ms(reached.took()))
-                        .with("security", connection.security())
-                        .with("muxer", connection.muxer()),
+                () -> new PerfEvent(
+                        run,
+                        result.uploadBytes(),
+                        result.downloadBytes(),
+                        seconds(result.upload()),
+                        seconds(result.download()),
+                        up,
+                        down,
+                        ms(measured.firstByte()),
+                        ms(reached.took()),
+                        connection.security(),
+                        connection.muxer()),
                 () -> moved("up", result.uploadBytes(), up)
                         + moved("down", result.downloadBytes(), down)
                         + String.format(
@@ -185,4 +185,18 @@ public final class PerfCommand extends CliCommand {
     private static double perSecond(long bytes, Duration time) {
         return bytes == 0 || time.isZero() ? Double.NaN : (double) bytes / seconds(time);
     }
+
+    record PerfEvent(
+            int run,
+            long uploadBytes,
+            long downloadBytes,
+            double uploadSeconds,
+            double downloadSeconds,
+            double uploadBytesPerSecond,
+            double downloadBytesPerSecond,
+            double timeToFirstByteMs,
+            double connectMs,
+            String security,
+            String muxer)
+            implements JsonEvent {}
 }

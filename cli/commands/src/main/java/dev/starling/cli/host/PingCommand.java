@@ -8,7 +8,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -177,13 +178,13 @@ public final class PingCommand extends CliCommand {
         double rttMs = ms(path.ping());
         tally.rttsMs.add(rttMs);
         console.result(
-                () -> JsonLine.event("pong").with("seq", sequence).with("rttMs", rttMs),
+                () -> new PongEvent(sequence, rttMs),
                 () -> String.format(Locale.ROOT, "pong %d from %s: %.3f ms", sequence, path.remote(), rttMs));
     }
 
     private static void lost(int sequence, String reason, Console console) {
         console.result(
-                () -> JsonLine.event("lost").with("seq", sequence).with("reason", reason),
+                () -> new LostEvent(sequence, reason),
                 () -> console.paint().bad("lost " + sequence + ": ") + TerminalText.inline(reason));
     }
 
@@ -193,14 +194,15 @@ public final class PingCommand extends CliCommand {
         double max = tally.rtts().max().orElse(Double.NaN);
         int received = tally.rttsMs.size();
         console.result(
-                () -> path.fields(JsonLine.event("summary")
-                        .with("peerId", path.remote().toString())
-                        .with("sent", tally.sent)
-                        .with("received", received)
-                        .with("minMs", min)
-                        .with("meanMs", mean)
-                        .with("maxMs", max)
-                        .with("connectMs", ms(path.connectTime()))),
+                () -> new SummaryEvent(
+                        path.remote().toString(),
+                        tally.sent,
+                        received,
+                        min,
+                        mean,
+                        max,
+                        ms(path.connectTime()),
+                        path.fields()),
                 () -> received + " of " + tally.sent + " answered"
                         + (received == 0
                                 ? ""
@@ -211,4 +213,19 @@ public final class PingCommand extends CliCommand {
     static double ms(Duration time) {
         return time.toNanos() / (double) MS;
     }
+
+    record PongEvent(int seq, double rttMs) implements JsonEvent {}
+
+    record LostEvent(int seq, String reason) implements JsonEvent {}
+
+    record SummaryEvent(
+            String peerId,
+            int sent,
+            int received,
+            double minMs,
+            double meanMs,
+            double maxMs,
+            double connectMs,
+            @Inline PingPath.Fields path)
+            implements JsonEvent {}
 }

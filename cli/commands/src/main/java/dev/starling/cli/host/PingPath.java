@@ -1,8 +1,9 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.encoding.PeerId;
 import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The connection that {@code ping} measures. */
 interface PingPath {
@@ -16,9 +17,17 @@ interface PingPath {
     /** Returns whether a further ping can succeed. */
     boolean isOpen();
 
-    /** Adds the path to the summary. */
-    JsonLine fields(JsonLine summary);
+    /** Describes the path for the JSON summary. */
+    Fields fields();
 
     /** Describes the path for the summary. */
     String text();
+
+    /** The current path, and the time that each kind of connection took. */
+    record Fields(
+            String path,
+            String method,
+            Optional<String> whyRelayed,
+            @Nullable Double relayedMs,
+            @Nullable Double directMs) {}
 }

@@ -2,7 +2,6 @@ package dev.starling.cli.host;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
 import dev.starling.cli.frame.TerminalText;
@@ -13,6 +12,7 @@ import dev.starling.node.host.HostStatus;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The connection of {@code starling up} to a contact, which its tunnels use. */
@@ -73,13 +73,12 @@ final class SharedPingPath implements PingPath {
     }
 
     @Override
-    public JsonLine fields(JsonLine summary) {
-        summary.with("path", isRelayed() ? "relayed" : "direct").with("method", route.method());
+    public Fields fields() {
+        double connectMs = PingCommand.ms(connectTime);
         return isRelayed()
-                ? summary.with("whyRelayed", console.withOptions(route.reason()))
-                        .with("relayedMs", PingCommand.ms(connectTime))
-                        .withNull("directMs")
-                : summary.withNull("relayedMs").with("directMs", PingCommand.ms(connectTime));
+                ? new Fields(
+                        "relayed", route.method(), Optional.of(console.withOptions(route.reason())), connectMs, null)
+                : new Fields("direct", route.method(), Optional.empty(), null, connectMs);
     }
 
     @Override

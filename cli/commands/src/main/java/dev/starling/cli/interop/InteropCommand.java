@@ -7,7 +7,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonWriter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -173,17 +174,10 @@ public final class InteropCommand extends CliCommand {
 
     private static String latency(double handshakePlusOneRttMs, double pingRttMs, boolean legacy, boolean json) {
         if (json) {
-            return JsonLine.event("latency")
-                    .with("handshakePlusOneRttMs", handshakePlusOneRttMs)
-                    .with("pingRttMs", pingRttMs)
-                    .end();
+            return new LatencyEvent(handshakePlusOneRttMs, pingRttMs).toJson();
         }
         if (legacy) {
-            // The test plans spell this field with three l's.
-            return JsonLine.object()
-                    .with("handshakePlusOneRTTMillis", handshakePlusOneRttMs)
-                    .with("pingRTTMilllis", pingRttMs)
-                    .end();
+            return JsonWriter.line(new LegacyLatency(handshakePlusOneRttMs, pingRttMs));
         }
         return "latency:\n  handshake_plus_one_rtt: " + Samples.number(handshakePlusOneRttMs)
                 + "\n  ping_rtt: " + Samples.number(pingRttMs)
@@ -229,4 +223,9 @@ public final class InteropCommand extends CliCommand {
     private static double ms(Duration time) {
         return time.toNanos() / (double) MS;
     }
+
+    record LatencyEvent(double handshakePlusOneRttMs, double pingRttMs) implements JsonEvent {}
+
+    /** The test plans spell the second key with three l's. */
+    record LegacyLatency(double handshakePlusOneRTTMillis, double pingRTTMilllis) {}
 }

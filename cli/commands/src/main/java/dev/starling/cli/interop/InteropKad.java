@@ -3,7 +3,7 @@ package dev.starling.cli.interop;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.core.Bytes;
@@ -127,7 +127,7 @@ final class InteropKad {
     }
 
     private int printStatus(String status, List<String> errors) {
-        console.result(() -> JsonLine.event("kad-dht").with("status", status).with("errors", errors), () -> {
+        console.result(() -> new KadDhtEvent(status, errors), () -> {
             StringBuilder lines = new StringBuilder();
             errors.forEach(error -> lines.append("error: ").append(error).append('\n'));
             return lines + "status: " + status;
@@ -145,4 +145,6 @@ final class InteropKad {
             return false;
         }
     }
+
+    record KadDhtEvent(String status, List<String> errors) implements JsonEvent {}
 }

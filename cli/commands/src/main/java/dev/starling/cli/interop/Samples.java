@@ -1,6 +1,6 @@
 package dev.starling.cli.interop;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.internal.core.util.Statistics;
 import java.util.List;
 import java.util.Locale;
@@ -64,16 +64,17 @@ final class Samples {
     }
 
     /** Formats the summary as a JSON line. */
-    JsonLine json(String name) {
-        return JsonLine.event(name)
-                .with("iterations", sorted.size())
-                .with("min", usual().getFirst())
-                .with("q1", quantile(0.25))
-                .with("median", quantile(0.5))
-                .with("q3", quantile(0.75))
-                .with("max", usual().getLast())
-                .with("outliers", outliers().size())
-                .with("unit", unit);
+    JsonEvent json(String name) {
+        return new SamplesEvent(
+                name,
+                sorted.size(),
+                usual().getFirst(),
+                quantile(0.25),
+                quantile(0.5),
+                quantile(0.75),
+                usual().getLast(),
+                outliers().size(),
+                unit);
     }
 
     private static String list(List<Double> values) {
@@ -83,4 +84,16 @@ final class Samples {
     static String number(double value) {
         return String.format(Locale.ROOT, "%.3f", value);
     }
+
+    record SamplesEvent(
+            String event,
+            int iterations,
+            double min,
+            double q1,
+            double median,
+            double q3,
+            double max,
+            int outliers,
+            String unit)
+            implements JsonEvent {}
 }

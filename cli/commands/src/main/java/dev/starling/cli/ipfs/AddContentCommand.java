@@ -2,7 +2,7 @@ package dev.starling.cli.ipfs;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Spool;
 import dev.starling.encoding.Cid;
@@ -133,7 +133,7 @@ public final class AddContentCommand extends IpfsAction {
                         + " left out; --hidden includes them");
             }
             console.result(
-                    () -> JsonLine.event("added").with("cid", root.toString()),
+                    () -> new AddedEvent(root.toString()),
                     () -> onlyHash
                             ? root.toString()
                             : "added " + console.paint().strong(root.toString()));
@@ -159,4 +159,6 @@ public final class AddContentCommand extends IpfsAction {
                             "\"" + text + "\" is not a profile; use unixfs-v1-2025 or unixfs-v0-2015"));
         }
     }
+
+    record AddedEvent(String cid) implements JsonEvent {}
 }

@@ -2,7 +2,7 @@ package dev.starling.cli.ipfs;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Cid;
 import dev.starling.internal.core.text.SizeText;
@@ -36,14 +36,13 @@ final class CarOutput {
             staged.publishNew();
             long bytes = Files.size(file);
             console.result(
-                    () -> JsonLine.event("exported")
-                            .with("cid", root.toString())
-                            .with("path", file.toString())
-                            .with("bytes", bytes),
+                    () -> new ExportedEvent(root.toString(), file.toString(), bytes),
                     () -> "exported " + root + " to " + TerminalText.inline(file.toString()) + " ("
                             + SizeText.of((double) bytes) + ")");
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + file + ": " + FileProblems.text(e));
         }
     }
+
+    record ExportedEvent(String cid, String path, long bytes) implements JsonEvent {}
 }

@@ -7,7 +7,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -82,21 +82,15 @@ final class CheckCommand extends CliCommand {
         List<String> bootstrap =
                 network.bootstrap().stream().map(Multiaddr::toString).toList();
         if (!console.json()) {
-            console.result(
-                    JsonLine::object,
-                    () -> "starling " + version + " on " + platform + "\nbootstrap: " + String.join(" ", bootstrap));
+            console.out()
+                    .lineNow("starling " + version + " on " + platform + "\nbootstrap: " + String.join(" ", bootstrap));
         }
         List<String> failed = runSteps(console).stream()
                 .filter(result -> result.status() == StepResult.Status.FAILED)
                 .map(result -> word(result.step()))
                 .toList();
         console.result(
-                () -> JsonLine.event("checked")
-                        .with("ok", failed.isEmpty())
-                        .with("failed", failed)
-                        .with("version", version)
-                        .with("platform", platform)
-                        .with("bootstrap", bootstrap),
+                () -> new CheckedEvent(failed.isEmpty(), failed, version, platform, bootstrap),
                 () -> failed.isEmpty() ? "no step failed" : "failed steps: " + String.join(", ", failed));
         return failed.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
@@ -120,13 +114,13 @@ final class CheckCommand extends CliCommand {
         }
     }
 
-    private static JsonLine json(StepResult result) {
-        return JsonLine.event("step")
-                .with("step", word(result.step()))
-                .with("status", word(result.status()))
-                .with("tookMs", result.took().toMillis())
-                .with("summary", result.summary())
-                .with("details", result.details());
+    private static JsonEvent json(StepResult result) {
+        return new StepEvent(
+                word(result.step()),
+                word(result.status()),
+                result.took().toMillis(),
+                result.summary(),
+                result.details());
     }
 
     private static String text(StepResult result, TextStyle paint) {
@@ -151,4 +145,10 @@ final class CheckCommand extends CliCommand {
     private static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
+
+    record CheckedEvent(boolean ok, List<String> failed, String version, String platform, List<String> bootstrap)
+            implements JsonEvent {}
+
+    record StepEvent(String step, String status, long tookMs, String summary, List<String> details)
+            implements JsonEvent {}
 }

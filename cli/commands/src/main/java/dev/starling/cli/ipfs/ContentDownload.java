@@ -3,7 +3,7 @@ package dev.starling.cli.ipfs;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
@@ -65,14 +65,14 @@ final class ContentDownload {
         result.changes().omitted().forEach(sentence -> console.note("left out: " + sentence));
         GetProgress end = result.progress();
         console.result(
-                () -> JsonLine.event("received")
-                        .with("cid", result.cid().toString())
-                        .with("path", target.toString())
-                        .with("bytes", end.doneBytes())
-                        .with("files", end.files())
-                        .with("keptBytes", end.resumedBytes())
-                        .with("leftOut", result.changes().omitted().size())
-                        .with("ok", result.changes().omitted().isEmpty()),
+                () -> new ReceivedEvent(
+                        result.cid().toString(),
+                        target.toString(),
+                        end.doneBytes(),
+                        end.files(),
+                        end.resumedBytes(),
+                        result.changes().omitted().size(),
+                        result.changes().omitted().isEmpty()),
                 () -> "saved " + console.paint().strong(TerminalText.inline(target.toString())) + " ("
                         + (end.files() == 1 ? "" : end.files() + " files, ") + SizeText.of((double) end.doneBytes())
                         + (end.resumedBytes() == 0
@@ -88,4 +88,7 @@ final class ContentDownload {
                 : now.providers() == 1 ? "1 provider" : now.providers() + " providers";
         return new Progress(now.totalBytes(), now.doneBytes(), now.resumedBytes(), sources, 0, 0);
     }
+
+    record ReceivedEvent(String cid, String path, long bytes, long files, long keptBytes, int leftOut, boolean ok)
+            implements JsonEvent {}
 }

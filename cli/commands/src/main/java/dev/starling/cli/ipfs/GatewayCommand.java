@@ -6,7 +6,7 @@ import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.core.IpAddress;
@@ -101,7 +101,7 @@ public final class GatewayCommand extends IpfsAction {
                 console.note("every machine that reaches this port can make this peer fetch and cache any content");
             }
             console.result(
-                    () -> JsonLine.event("gateway").with("url", url).with("port", gateway.port()),
+                    () -> new GatewayEvent(url, gateway.port()),
                     () -> "gateway at " + console.paint().strong(url + "/ipfs/CID") + "\n"
                             + console.paint().faint("(press Ctrl-C to stop)"));
             gateway.warmUp();
@@ -112,4 +112,6 @@ public final class GatewayCommand extends IpfsAction {
                     + "; choose another with --port");
         }
     }
+
+    record GatewayEvent(String url, int port) implements JsonEvent {}
 }

@@ -3,7 +3,6 @@ package dev.starling.cli.ipfs;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.Spool;
@@ -101,7 +100,7 @@ public final class ImportCommand extends IpfsAction {
                 : IpfsSession.offline(this, console, limits.chosen())) {
             List<Cid> roots = session.await(() -> session.ipfs().importCar(car));
             roots.forEach(root -> console.result(
-                    () -> JsonLine.event("added").with("cid", root.toString()),
+                    () -> new AddContentCommand.AddedEvent(root.toString()),
                     () -> "added " + console.paint().strong(root.toString())));
             if (destination == null) {
                 session.serve(roots);

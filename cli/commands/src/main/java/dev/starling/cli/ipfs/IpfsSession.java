@@ -4,11 +4,12 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.ReachabilityReport;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
@@ -251,9 +252,7 @@ final class IpfsSession implements AutoCloseable {
         List<String> addresses =
                 peer.addresses().stream().map(Multiaddr::toString).toList();
         console.result(
-                () -> JsonLine.event("listening")
-                        .with("peerId", peer.peerId().toString())
-                        .with("addrs", addresses),
+                () -> new ListeningEvent(peer.peerId().toString(), addresses),
                 () -> "serving at\n  " + String.join("\n  ", addresses) + "\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
         host.world().spawn("relay addresses", () -> reportRelayAddresses(peer, Set.copyOf(addresses), roots));
@@ -285,7 +284,7 @@ final class IpfsSession implements AutoCloseable {
             if (!printed.containsAll(relayed)) {
                 printed = Set.copyOf(relayed);
                 console.result(
-                        () -> JsonLine.event("reached").with("addrs", relayed),
+                        () -> new ReachabilityReport.ReachedEvent(relayed),
                         () -> "other networks reach this peer at\n  " + String.join("\n  ", relayed)
                                 + roots.stream()
                                         .map(root -> "\nserving " + root)
@@ -303,7 +302,7 @@ final class IpfsSession implements AutoCloseable {
         }
         int nodes = holders.get();
         console.result(
-                () -> JsonLine.event("provided").with("cid", root.toString()).with("holders", nodes),
+                () -> new ProvidedEvent(root.toString(), nodes),
                 () -> "announced " + root + " to " + nodes + (nodes == 1 ? " DHT node" : " DHT nodes"));
     }
 
@@ -313,4 +312,8 @@ final class IpfsSession implements AutoCloseable {
             host.close();
         }
     }
+
+    record ListeningEvent(String peerId, List<String> addrs) implements JsonEvent {}
+
+    record ProvidedEvent(String cid, int holders) implements JsonEvent {}
 }

@@ -2,7 +2,8 @@ package dev.starling.cli.ipfs;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.ipfs.Ipfs;
@@ -47,9 +48,7 @@ public final class ListCommand extends FetchAction {
             } else if (namesOnly) {
                 session.await(() -> ipfs.links(path))
                         .forEach(link -> console.result(
-                                () -> JsonLine.event("entry")
-                                        .with("name", link.name())
-                                        .with("cid", link.cid().toString()),
+                                () -> new LinkEvent(link.name(), link.cid().toString()),
                                 () -> link.cid() + "  " + TerminalText.inline(link.name())));
             } else {
                 session.await(() -> ipfs.list(path)).forEach(entry -> print(entry, console));
@@ -66,13 +65,18 @@ public final class ListCommand extends FetchAction {
             case SYMLINK -> " -> " + entry.target();
         };
         console.result(
-                () -> JsonLine.event("entry")
-                        .with("name", entry.name())
-                        .with("cid", entry.cid().toString())
-                        .with("type", entry.type().name().toLowerCase(Locale.ROOT))
-                        .with("bytes", entry.bytes())
-                        .with("target", entry.target()),
+                () -> new EntryEvent(
+                        entry.name(),
+                        entry.cid().toString(),
+                        entry.type().name().toLowerCase(Locale.ROOT),
+                        entry.bytes(),
+                        entry.target()),
                 () -> entry.cid() + " ".repeat(Math.max(2, 13 - size.length())) + size + "  "
                         + TerminalText.inline(entry.name() + suffix));
     }
+
+    @Name("entry")
+    record LinkEvent(String name, String cid) implements JsonEvent {}
+
+    record EntryEvent(String name, String cid, String type, long bytes, String target) implements JsonEvent {}
 }

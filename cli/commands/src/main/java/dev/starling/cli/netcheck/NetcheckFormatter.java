@@ -1,6 +1,9 @@
 package dev.starling.cli.netcheck;
 
-import dev.starling.cli.frame.JsonLine;
+import static dev.starling.cli.frame.JsonEvent.nonEmpty;
+
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the result of a NAT check as text and as JSON.
@@ -32,48 +36,45 @@ record NetcheckFormatter(
         Optional<TurnServerCheck.Result> turn) {
     static final String UNKNOWN = "unknown";
 
-    JsonLine json() {
-        JsonLine line = JsonLine.event("netcheck")
-                .with("kind", report.kind().word())
-                .with("confidence", word(report.confidence()))
-                .with("udp", report.udp())
-                .with("mapping", report.mapping().map(NetcheckFormatter::word).orElse(UNKNOWN))
-                .with("filtering", filtering().map(NetcheckFormatter::word).orElse(UNKNOWN))
-                .with(
-                        "allocation",
-                        report.allocation().map(NetcheckFormatter::word).orElse(UNKNOWN));
-        report.allocation().ifPresent(allocation -> numbers(line, allocation));
-        if (report.hairpin().isPresent()) {
-            line.with("hairpin", report.hairpin().get());
-        } else {
-            line.withNull("hairpin");
-        }
-        line.with("addresses", addresses())
-                .with("portMapping", portMapping)
-                .with("asked", report.asked())
-                .with("answered", report.answered());
-        turn.ifPresent(result -> turnJson(result, line));
-        if (measured) {
-            seconds(line, "lifetimeAtLeastS", lifetime.map(Lifetime::atLeast));
-            seconds(line, "lifetimeLessThanS", lifetime.flatMap(Lifetime::lessThan));
-        }
-        return line;
+    JsonEvent json() {
+        return new NetcheckEvent(
+                report.kind().word(),
+                word(report.confidence()),
+                report.udp(),
+                report.mapping().map(NetcheckFormatter::word).orElse(UNKNOWN),
+                filtering().map(NetcheckFormatter::word).orElse(UNKNOWN),
+                report.allocation().map(NetcheckFormatter::word).orElse(UNKNOWN),
+                report.allocation().flatMap(NetcheckFormatter::numbers),
+                report.hairpin().orElse(null),
+                addresses(),
+                portMapping,
+                report.asked(),
+                report.answered(),
+                turn.map(NetcheckFormatter::turnFields),
+                measured
+                        ? Optional.of(new LifetimeFields(
+                                seconds(lifetime.map(Lifetime::atLeast)),
+                                seconds(lifetime.flatMap(Lifetime::lessThan))))
+                        : Optional.empty());
     }
 
     /** Returns the same JSON fields for a check of the router only. */
-    static JsonLine jsonOfRouter(String portMapping) {
-        return JsonLine.event("netcheck")
-                .with("kind", UNKNOWN)
-                .with("confidence", word(NatReport.Confidence.LOW))
-                .withNull("udp")
-                .with("mapping", UNKNOWN)
-                .with("filtering", UNKNOWN)
-                .with("allocation", UNKNOWN)
-                .withNull("hairpin")
-                .with("addresses", List.<String>of())
-                .with("portMapping", portMapping)
-                .with("asked", 0)
-                .with("answered", 0);
+    static JsonEvent jsonOfRouter(String portMapping) {
+        return new NetcheckEvent(
+                UNKNOWN,
+                word(NatReport.Confidence.LOW),
+                /* udp= */ null,
+                UNKNOWN,
+                UNKNOWN,
+                UNKNOWN,
+                Optional.empty(),
+                /* hairpin= */ null,
+                List.of(),
+                portMapping,
+                /* asked= */ 0,
+                /* answered= */ 0,
+                Optional.empty(),
+                Optional.empty());
     }
 
     static String textOfRouter(String portMapping, TextStyle paint) {
@@ -101,21 +102,16 @@ record NetcheckFormatter(
         return meaning(report.kind());
     }
 
-    private static void numbers(JsonLine line, Allocation allocation) {
-        switch (allocation) {
-            case Allocation.Block(int low, int high) -> line.with("ports", new double[] {low, high});
-            case Allocation.Sequential(int step) -> line.with("step", step);
-            case Allocation.Preserved preserved -> {}
-            case Allocation.Random random -> {}
-        }
+    private static Optional<Record> numbers(Allocation allocation) {
+        return switch (allocation) {
+            case Allocation.Block(int low, int high) -> Optional.of(new BlockFields(List.of(low, high)));
+            case Allocation.Sequential(int step) -> Optional.of(new SequenceFields(step));
+            case Allocation.Preserved _, Allocation.Random _ -> Optional.empty();
+        };
     }
 
-    private static void seconds(JsonLine line, String name, Optional<Duration> time) {
-        if (time.isPresent()) {
-            line.with(name, time.get().toSeconds());
-        } else {
-            line.withNull(name);
-        }
+    private static @Nullable Long seconds(Optional<Duration> time) {
+        return time.map(Duration::toSeconds).orElse(null);
     }
 
     private List<String> addresses() {
@@ -248,19 +244,14 @@ record NetcheckFormatter(
                         .orElse("");
     }
 
-    private static void turnJson(TurnServerCheck.Result result, JsonLine line) {
-        line.within("turn", turn -> {
-            turn.with("works", result.problem().isEmpty());
-            result.relayed().ifPresent(at -> turn.with("relayed", at.toString()));
-            if (result.problem().isEmpty()) {
-                turn.with("ms", result.tookMs());
-            } else {
-                turn.with("error", result.problem());
-            }
-            if (!result.warning().isEmpty()) {
-                turn.with("warning", result.warning());
-            }
-        });
+    private static TurnFields turnFields(TurnServerCheck.Result result) {
+        boolean works = result.problem().isEmpty();
+        return new TurnFields(
+                works,
+                result.relayed().map(Object::toString),
+                works ? Optional.of(result.tookMs()) : Optional.empty(),
+                nonEmpty(result.problem()),
+                nonEmpty(result.warning()));
     }
 
     private static String turnText(TurnServerCheck.Result result) {
@@ -269,4 +260,35 @@ record NetcheckFormatter(
                         + result.tookMs() + " ms" + (result.warning().isEmpty() ? "" : "; warning: " + result.warning())
                 : "does not work: " + result.problem();
     }
+
+    record NetcheckEvent(
+            String kind,
+            String confidence,
+            @Nullable Boolean udp,
+            String mapping,
+            String filtering,
+            String allocation,
+            @Inline Optional<Record> numbers,
+            @Nullable Boolean hairpin,
+            List<String> addresses,
+            String portMapping,
+            int asked,
+            int answered,
+            Optional<TurnFields> turn,
+            @Inline Optional<LifetimeFields> lifetime)
+            implements JsonEvent {}
+
+    record BlockFields(List<Integer> ports) {}
+
+    record SequenceFields(int step) {}
+
+    record TurnFields(
+            boolean works,
+            Optional<String> relayed,
+            Optional<Long> ms,
+            Optional<String> error,
+            Optional<String> warning) {}
+
+    record LifetimeFields(
+            @Nullable Long lifetimeAtLeastS, @Nullable Long lifetimeLessThanS) {}
 }

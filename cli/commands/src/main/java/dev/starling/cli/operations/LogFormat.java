@@ -1,12 +1,15 @@
 package dev.starling.cli.operations;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent.Inline;
+import dev.starling.cli.frame.JsonWriter;
 import dev.starling.cli.frame.TerminalText;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The form of a log record. In both forms a record is exactly one line, whatever text it quotes. */
 public enum LogFormat {
@@ -24,15 +27,11 @@ public enum LogFormat {
     String line(Instant time, LogLevel level, String logger, String message, List<String> fields) {
         String timestamp = Timestamps.RFC_3339.format(time);
         if (this == JSON) {
-            JsonLine line = JsonLine.object()
-                    .with("time", timestamp)
-                    .with("level", level.toString())
-                    .with("logger", logger)
-                    .with("message", message);
+            Map<String, String> named = new LinkedHashMap<>();
             for (int i = 0; i < fields.size(); i += 2) {
-                line.with(fields.get(i), fields.get(i + 1));
+                named.put(fields.get(i), fields.get(i + 1));
             }
-            return line.end();
+            return JsonWriter.line(new Entry(timestamp, level.toString(), logger, message, named));
         }
         StringBuilder line = new StringBuilder(timestamp + " " + level.name() + " " + logger + ": " + message);
         for (int i = 0; i < fields.size(); i += 2) {
@@ -51,4 +50,11 @@ public enum LogFormat {
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
     }
+
+    record Entry(
+            String time,
+            String level,
+            String logger,
+            String message,
+            @Inline Map<String, String> fields) {}
 }

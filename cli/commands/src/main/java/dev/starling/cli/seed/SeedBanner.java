@@ -1,6 +1,6 @@
 package dev.starling.cli.seed;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.Endpoint;
@@ -24,32 +24,23 @@ import java.util.Optional;
  */
 record SeedBanner(
         Seed seed, Optional<Path> turnUserFile, Optional<IpAddress> announced, Optional<Endpoint> monitoring) {
-    JsonLine json() {
+    JsonEvent json() {
         Endpoint bound = seed.peer().srpEndpoint();
-        JsonLine line = JsonLine.event("listening")
-                .with("address", bound.ip().toString())
-                .with("port", bound.port())
-                .with("peerId", seed.peer().srpId().hex())
-                .with("libp2pPeerId", seed.peer().peerId().toString())
-                .with(
-                        "addrs",
-                        seed.endpoints().stream()
-                                .map(each -> Multiaddr.of(each, "udp").toString())
-                                .toList());
-        if (seed.runs(SeedService.RELAY)) {
-            line.with("relay", addresses());
-        }
-        if (seed.runs(SeedService.STUN)) {
-            line.with("stun", texts(announcedReflectors()));
-        }
-        if (!browserAddresses().isEmpty()) {
-            line.with("webrtc", browserAddresses());
-        }
-        mailbox().ifPresent(url -> line.with("mailbox", url));
-        transit().ifPresent(hint -> line.with("transit", hint));
-        turn().ifPresent(url -> line.within("turn", entry -> entry.with("urls", List.of(url))));
-        metricsUrl().ifPresent(url -> line.with("metrics", url));
-        return line;
+        return new ListeningEvent(
+                bound.ip().toString(),
+                bound.port(),
+                seed.peer().srpId().hex(),
+                seed.peer().peerId().toString(),
+                seed.endpoints().stream()
+                        .map(each -> Multiaddr.of(each, "udp").toString())
+                        .toList(),
+                seed.runs(SeedService.RELAY) ? Optional.of(addresses()) : Optional.empty(),
+                seed.runs(SeedService.STUN) ? Optional.of(texts(announcedReflectors())) : Optional.empty(),
+                Optional.of(browserAddresses()).filter(all -> !all.isEmpty()),
+                mailbox(),
+                transit(),
+                turn().map(url -> new TurnFields(List.of(url))),
+                metricsUrl());
     }
 
     private Optional<String> turn() {
@@ -151,4 +142,21 @@ record SeedBanner(
     private static List<String> texts(List<Endpoint> endpoints) {
         return endpoints.stream().map(Endpoint::toString).toList();
     }
+
+    record ListeningEvent(
+            String address,
+            int port,
+            String peerId,
+            String libp2pPeerId,
+            List<String> addrs,
+            Optional<List<String>> relay,
+            Optional<List<String>> stun,
+            Optional<List<String>> webrtc,
+            Optional<String> mailbox,
+            Optional<String> transit,
+            Optional<TurnFields> turn,
+            Optional<String> metrics)
+            implements JsonEvent {}
+
+    record TurnFields(List<String> urls) {}
 }

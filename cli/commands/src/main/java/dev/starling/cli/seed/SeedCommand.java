@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.FailedEvent;
 import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
@@ -173,10 +173,7 @@ public final class SeedCommand extends CliCommand {
                 String error = String.valueOf(e.getMessage());
                 log.log(LogLevel.ERROR, "seed", error);
                 if (console.json()) {
-                    console.out()
-                            .lineNow(JsonLine.event("failed")
-                                    .with("error", error)
-                                    .end());
+                    console.out().lineNow(new FailedEvent(error));
                 }
                 return ExitCode.FAILED;
             }

@@ -38,12 +38,12 @@ class NetcheckFormatterTest {
         Lifetime lifetime = new Lifetime(Duration.ofSeconds(28), Optional.of(Duration.ofSeconds(58)));
         assertThat(lines(Kind.SYMBLK, new Allocation.Block(20_480, 22_527), Optional.of(lifetime))
                         .json()
-                        .end())
+                        .toJson())
                 .contains("\"allocation\":\"block\",\"ports\":[20480,22527],\"hairpin\":null")
                 .endsWith("\"lifetimeAtLeastS\":28,\"lifetimeLessThanS\":58}");
         assertThat(lines(Kind.SYMSEQ, new Allocation.Sequential(-2), Optional.empty())
                         .json()
-                        .end())
+                        .toJson())
                 .contains("\"allocation\":\"sequential\",\"step\":-2")
                 .endsWith("\"lifetimeAtLeastS\":null,\"lifetimeLessThanS\":null}");
     }
