@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -304,11 +304,8 @@ public final class ChatCommand extends CliCommand {
         }
         if (console.json()) {
             console.out()
-                    .lineNow(JsonLine.event("joined")
-                            .with("room", room())
-                            .with("peers", document.peerCount())
-                            .with("invitation", Invitation.command("chat", local, session.peer()))
-                            .end());
+                    .lineNow(new JoinedEvent(
+                            room(), document.peerCount(), Invitation.command("chat", local, session.peer())));
         }
     }
 
@@ -387,4 +384,6 @@ public final class ChatCommand extends CliCommand {
         }
         console.note(stored);
     }
+
+    record JoinedEvent(String room, int peers, String invitation) implements JsonEvent {}
 }

@@ -3,7 +3,7 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.IpAddress;
@@ -54,11 +54,11 @@ record ChatEnvironment(CommandEnvironment worlds, Console console, Path into) im
     @Override
     public void saved(String location, long bytes) {
         try {
-            console.result(
-                    () -> JsonLine.event("received").with("path", location).with("bytes", bytes),
-                    () -> "saved: " + TerminalText.inline(location));
+            console.result(() -> new ReceivedEvent(location, bytes), () -> "saved: " + TerminalText.inline(location));
         } catch (CommandFailed unwritable) {
             throw new PeerException(PeerException.Code.STORAGE, String.valueOf(unwritable.getMessage()), unwritable);
         }
     }
+
+    record ReceivedEvent(String path, long bytes) implements JsonEvent {}
 }

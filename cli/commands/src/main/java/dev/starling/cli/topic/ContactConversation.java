@@ -3,7 +3,8 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -18,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +87,7 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
         chat = opened;
         begun = true;
         try (opened) {
-            event(JsonLine.event("joined").with("with", contact.name()).with("undelivered", opened.undelivered()));
+            event(new JoinedEvent(contact.name(), opened.undelivered()));
             session.world().spawn("undelivered messages", this::watchDelivery);
             audience.inputOpened();
             boolean quit = new ChatInput(shell, session.world(), session.stop(), this, commands).run(console);
@@ -144,12 +146,12 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
         reportedUndelivered = true;
         console.note(count + (count == 1 ? " message is" : " messages are") + " not delivered to " + contact.name()
                 + " yet; the text is stored" + outlook);
-        event(JsonLine.event("undelivered").with("with", contact.name()).with("count", count));
+        event(new UndeliveredEvent(contact.name(), count));
     }
 
-    private void event(JsonLine line) {
+    private void event(JsonEvent event) {
         if (console.json()) {
-            print(() -> console.out().lineNow(line.end()));
+            print(() -> console.out().lineNow(event));
         }
     }
 
@@ -189,14 +191,15 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
             reportedUndelivered = true;
         }
         console.result(
-                () -> JsonLine.event("message")
-                        .with("with", contact.name())
-                        .with("id", id(message))
-                        .with("from", from)
-                        .with("text", message.text())
-                        .with("at", message.at().toString())
-                        .with("own", message.own())
-                        .with(message.own() ? "delivered" : "new", message.own() != message.pending()),
+                () -> new MessageEvent(
+                        contact.name(),
+                        id(message),
+                        from,
+                        message.text(),
+                        message.at().toString(),
+                        message.own(),
+                        message.own() ? Optional.of(!message.pending()) : Optional.empty(),
+                        message.own() ? Optional.empty() : Optional.of(message.pending())),
                 () -> Conversation.text(
                         console, message.at(), undelivered ? from + " (not delivered yet)" : from, message.text()));
     }
@@ -208,8 +211,7 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
     @Override
     public void delivered(List<ChatMessage> messages, int left) {
         deliveries.incrementAndGet();
-        messages.forEach(message ->
-                event(JsonLine.event("delivered").with("with", contact.name()).with("id", id(message))));
+        messages.forEach(message -> event(new DeliveredEvent(contact.name(), id(message))));
         if (left == 0 && reportedUndelivered) {
             reportedUndelivered = false;
             console.note("all your messages have been delivered to " + contact.name());
@@ -229,10 +231,7 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
                                 + " is away; your messages are stored until it runs 'starling chat --with' or 'starling up'";
                     case REFUSED, FAILED -> "messages cannot be delivered: " + status.detail();
                 });
-        event(JsonLine.event("connection")
-                .with("with", name)
-                .with("state", status.kind().name().toLowerCase(Locale.ROOT))
-                .with("detail", status.detail()));
+        event(new ConnectionEvent(name, status.kind().name().toLowerCase(Locale.ROOT), status.detail()));
     }
 
     @Override
@@ -257,12 +256,7 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
     @Override
     public void send(String line) {
         try {
-            chat().write(
-                            line,
-                            message -> event(JsonLine.event("stored")
-                                    .with("with", contact.name())
-                                    .with("id", id(message))
-                                    .with("text", message.text())));
+            chat().write(line, message -> event(new StoredEvent(contact.name(), id(message), message.text())));
             written++;
         } catch (PeerException e) {
             unreadable(String.valueOf(e.getMessage()));
@@ -274,4 +268,25 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
         failed++;
         console.note("not sent: " + why);
     }
+
+    record JoinedEvent(String with, int undelivered) implements JsonEvent {}
+
+    record UndeliveredEvent(String with, int count) implements JsonEvent {}
+
+    record DeliveredEvent(String with, String id) implements JsonEvent {}
+
+    record ConnectionEvent(String with, String state, String detail) implements JsonEvent {}
+
+    record StoredEvent(String with, String id, String text) implements JsonEvent {}
+
+    record MessageEvent(
+            String with,
+            String id,
+            String from,
+            String text,
+            String at,
+            boolean own,
+            Optional<Boolean> delivered,
+            @Name("new") Optional<Boolean> unread)
+            implements JsonEvent {}
 }

@@ -2,7 +2,8 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -86,19 +87,14 @@ final class Conversation implements ChatInput.Handler {
                 : line.text();
         String from = line.from().substring(0, Math.min(line.from().length(), NAME_CHARS_MAX));
         console.result(
-                () -> {
-                    JsonLine json = JsonLine.event("message")
-                            .with("room", name)
-                            .with("id", line.id())
-                            .with("from", line.from())
-                            .with("text", line.text())
-                            .with("at", line.at().toString())
-                            .with(
-                                    "new",
-                                    marks.map(read -> read.isNew(line.id())).orElse(true));
-                    file.ifPresent(number -> json.with("file", number));
-                    return json;
-                },
+                () -> new MessageEvent(
+                        name,
+                        line.id(),
+                        line.from(),
+                        line.text(),
+                        line.at().toString(),
+                        marks.map(read -> read.isNew(line.id())).orElse(true),
+                        file),
                 () -> text(console, line.at(), from, text));
     }
 
@@ -140,7 +136,7 @@ final class Conversation implements ChatInput.Handler {
             case "/who" -> {
                 List<String> people = room.people();
                 console.result(
-                        () -> JsonLine.event("people").with("room", name).with("names", people),
+                        () -> new PeopleEvent(name, people),
                         () -> "here: " + TerminalText.inline(String.join(", ", people)));
             }
             case "/send" -> {
@@ -210,4 +206,16 @@ final class Conversation implements ChatInput.Handler {
     int failed() {
         return failed;
     }
+
+    record PeopleEvent(String room, List<String> names) implements JsonEvent {}
+
+    record MessageEvent(
+            String room,
+            String id,
+            String from,
+            String text,
+            String at,
+            @Name("new") boolean unread,
+            Optional<Integer> file)
+            implements JsonEvent {}
 }

@@ -6,7 +6,7 @@ import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Admission;
@@ -319,12 +319,12 @@ public final class CursorsCommand extends CliCommand {
         boolean selfSigned = remote && !local.admission().isOpen();
         console.note(brief ? Invitation.brief("cursors", local, peer) : Invitation.of("cursors", local, peer));
         console.result(
-                () -> JsonLine.event("page")
-                        .with("room", room)
-                        .with("url", url)
-                        .with("port", boundPort)
-                        .with("peer", Invitation.address(peer).toString())
-                        .with("invitation", Invitation.command("cursors", local, peer)),
+                () -> new PageEvent(
+                        room,
+                        url,
+                        boundPort,
+                        Invitation.address(peer).toString(),
+                        Invitation.command("cursors", local, peer)),
                 () -> (brief ? qrCode(url, selfSigned) : "") + console.paint().strong(url));
         // A log must not contain a secret that the user may use elsewhere. The page asks for it.
         String rest = shell().errIsTerminal() || local.admission().source() != Admission.Source.CHOSEN
@@ -352,16 +352,15 @@ public final class CursorsCommand extends CliCommand {
         int people = presence.states().size();
         int browsers = presence.browserCount();
         if (last.getAndSet((long) people << Integer.SIZE | browsers) != ((long) people << Integer.SIZE | browsers)) {
-            console.out()
-                    .lineNow(JsonLine.event("people")
-                            .with("room", room)
-                            .with("people", people)
-                            .with("browsers", browsers)
-                            .end());
+            console.out().lineNow(new PeopleEvent(room, people, browsers));
         }
     }
 
     private static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
+
+    record PageEvent(String room, String url, int port, String peer, String invitation) implements JsonEvent {}
+
+    record PeopleEvent(String room, int people, int browsers) implements JsonEvent {}
 }

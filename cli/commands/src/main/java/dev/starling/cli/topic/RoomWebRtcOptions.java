@@ -3,7 +3,7 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.cli.terminal.QrCodeRenderer;
@@ -104,9 +104,7 @@ final class RoomWebRtcOptions {
             throw new CommandFailed("cannot write the page to " + folder + ": " + FileProblems.text(e));
         }
         console.result(
-                () -> JsonLine.event("exported")
-                        .with("folder", folder.toString())
-                        .with("files", files.size()),
+                () -> new ExportedEvent(folder.toString(), files.size()),
                 () -> "wrote " + files.size() + " files to " + folder);
         console.note("publish them at an https URL, and run  starling cursors ROOM --bootstrap SEED --static-url URL");
         return true;
@@ -159,8 +157,11 @@ final class RoomWebRtcOptions {
             console.out().lineNow(QrCodeRenderer.lines(link));
         }
         console.result(
-                () -> JsonLine.event("invitation").with("room", room).with("url", link),
-                () -> console.paint().strong(link));
+                () -> new InvitationEvent(room, link), () -> console.paint().strong(link));
         console.note("this link joins the room from any network; it contains the key, so share it only with members");
     }
+
+    record ExportedEvent(String folder, int files) implements JsonEvent {}
+
+    record InvitationEvent(String room, String url) implements JsonEvent {}
 }

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.OptionTraits;
@@ -91,9 +91,7 @@ public final class RoomsCommand extends CliCommand {
         }
         StoredRoom room = named.getFirst();
         room.delete();
-        console.result(
-                () -> JsonLine.event("deleted").with("room", name).with("id", room.id()),
-                () -> "deleted " + TerminalText.inline(name));
+        console.result(() -> new DeletedEvent(name, room.id()), () -> "deleted " + TerminalText.inline(name));
     }
 
     private static void print(StoredRoom room, Console console) {
@@ -101,13 +99,13 @@ public final class RoomsCommand extends CliCommand {
         String access = room.access().name().toLowerCase(Locale.ROOT);
         String used = room.lastUsed().truncatedTo(ChronoUnit.SECONDS).toString();
         console.result(
-                () -> JsonLine.event("room")
-                        .with("room", room.name())
-                        .with("id", room.id())
-                        .with("access", access)
-                        .with("used", used)
-                        .with("bytes", bytes)
-                        .with("folder", room.folder().toString()),
+                () -> new RoomEvent(
+                        room.name(),
+                        room.id(),
+                        access,
+                        used,
+                        bytes,
+                        room.folder().toString()),
                 () -> TerminalText.inline(String.join(
                         "  ",
                         room.name(),
@@ -117,4 +115,9 @@ public final class RoomsCommand extends CliCommand {
                         SizeText.of((double) bytes),
                         room.folder().toString())));
     }
+
+    record DeletedEvent(String room, String id) implements JsonEvent {}
+
+    record RoomEvent(String room, String id, String access, String used, long bytes, String folder)
+            implements JsonEvent {}
 }

@@ -7,7 +7,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -248,11 +248,7 @@ public final class TopicCommand extends CliCommand {
     private static void joined(Topic topic, Console console) {
         int peers = topic.peers().size();
         if (console.json()) {
-            console.out()
-                    .lineNow(JsonLine.event("joined")
-                            .with("topic", topic.name())
-                            .with("peers", peers)
-                            .end());
+            console.out().lineNow(new JoinedEvent(topic.name(), peers));
         } else {
             console.note(
                     switch (peers) {
@@ -281,4 +277,6 @@ public final class TopicCommand extends CliCommand {
     static String within(Duration time) {
         return "within " + Durations.text(time);
     }
+
+    record JoinedEvent(String topic, int peers) implements JsonEvent {}
 }

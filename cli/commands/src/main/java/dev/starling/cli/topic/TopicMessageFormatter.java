@@ -1,6 +1,6 @@
 package dev.starling.cli.topic;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.Bytes;
@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the messages of a topic. */
 final class TopicMessageFormatter {
@@ -23,14 +24,13 @@ final class TopicMessageFormatter {
     private TopicMessageFormatter() {}
 
     /** Formats a message as JSON. */
-    static JsonLine json(TopicMessage message) {
-        JsonLine line = JsonLine.event("message").with("topic", message.topic());
-        message.from().ifPresentOrElse(from -> line.with("from", from.toString()), () -> line.withNull("from"));
-        utf8(message.content()).ifPresent(text -> line.with("text", text));
-        return line.with(
-                        "base64",
-                        Base64.getEncoder().encodeToString(message.content().backingArray()))
-                .with("messageId", message.id().hex());
+    static JsonEvent json(TopicMessage message) {
+        return new MessageEvent(
+                message.topic(),
+                message.from().map(Object::toString).orElse(null),
+                utf8(message.content()),
+                Base64.getEncoder().encodeToString(message.content().backingArray()),
+                message.id().hex());
     }
 
     /** Formats a message as one line that is safe for a terminal. */
@@ -64,4 +64,7 @@ final class TopicMessageFormatter {
             return Optional.empty();
         }
     }
+
+    record MessageEvent(String topic, @Nullable String from, Optional<String> text, String base64, String messageId)
+            implements JsonEvent {}
 }

@@ -5,6 +5,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.OptionTraits;
@@ -135,9 +137,11 @@ public final class CreateTorrentCommand extends CliCommand {
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             StagedFile.create(file, made.encode(), StagedFile.Access.DEFAULT);
             console.result(
-                    () -> report.addTo(TorrentFormatter.json("created", made)
-                            .with("file", file.toString())
-                            .with("magnet", made.magnet().toString())),
+                    () -> new CreatedEvent(
+                            TorrentFormatter.fields(made),
+                            file.toString(),
+                            made.magnet().toString(),
+                            report.fields()),
                     () -> file + "\n" + made.magnet());
             report.requireNone(OmissionReport.ADVICE);
             return ExitCode.DONE;
@@ -199,4 +203,11 @@ public final class CreateTorrentCommand extends CliCommand {
         }
         return empty;
     }
+
+    record CreatedEvent(
+            @Inline TorrentFormatter.Fields torrent,
+            String file,
+            String magnet,
+            @Inline OmissionReport.Fields omissions)
+            implements JsonEvent {}
 }

@@ -4,7 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandWorld;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.PastedCommand;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -119,7 +120,8 @@ public final class GetTorrentCommand extends CliCommand {
             TorrentAccess.onMetadata(
                             options.applyTo(download),
                             known -> console.result(
-                                    () -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known)))
+                                    () -> new TorrentEvent(TorrentFormatter.fields(known)),
+                                    () -> TorrentFormatter.text(known)))
                     .onNotice(console::note)
                     .onStall((stalled, idle) -> reportStall(stalled, idle.toSeconds(), console));
             peers.forEach(download::peer);
@@ -150,9 +152,7 @@ public final class GetTorrentCommand extends CliCommand {
         console.note(problem + "; still searching, press Ctrl-C to stop");
         sources.forEach(source -> console.note(source.describe()));
         if (console.json()) {
-            console.result(
-                    () -> TorrentFormatter.withSources(JsonLine.event("stalled").with("seconds", seconds), sources),
-                    () -> "");
+            console.out().lineNow(new StalledEvent(seconds, TorrentFormatter.sources(sources)));
         }
     }
 
@@ -161,15 +161,28 @@ public final class GetTorrentCommand extends CliCommand {
         Torrent.Progress end = fetched.progress();
         int kept = fetched.whenInitialCheckDone().await(Duration.ZERO).orElseThrow();
         console.result(
-                () -> TorrentFormatter.withSources(
-                        JsonLine.event("received")
-                                .with("path", saved.toString())
-                                .with("bytes", download.size())
-                                .with("kept", kept)
-                                .with("keptBytes", fetched.resumedBytes())
-                                .with("sent", end.state().sent())
-                                .with("wasted", end.state().wasted()),
-                        download.sources()),
+                () -> new ReceivedEvent(
+                        saved.toString(),
+                        download.size(),
+                        kept,
+                        fetched.resumedBytes(),
+                        end.state().sent(),
+                        end.state().wasted(),
+                        TorrentFormatter.sources(download.sources())),
                 () -> "saved: " + TerminalText.inline(saved.toString()));
     }
+
+    record TorrentEvent(@Inline TorrentFormatter.Fields torrent) implements JsonEvent {}
+
+    record StalledEvent(long seconds, List<TorrentFormatter.SourceFields> sources) implements JsonEvent {}
+
+    record ReceivedEvent(
+            String path,
+            long bytes,
+            int kept,
+            long keptBytes,
+            long sent,
+            long wasted,
+            List<TorrentFormatter.SourceFields> sources)
+            implements JsonEvent {}
 }

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.CommandWorld;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.internal.core.text.SizeText;
@@ -102,12 +102,12 @@ public final class SeedTorrentCommand extends CliCommand {
             // Wait for the trackers, so that a peer that starts right after the next line finds this one.
             session.await("trackers", () -> seeded.whenFirstAnnounced().await(ANNOUNCE_WAIT));
             console.result(
-                    () -> JsonLine.event("seeding")
-                            .with("name", torrent.name())
-                            .with("bytes", torrent.bytes())
-                            .with("infoHash", torrent.infoHash().hex())
-                            .with("port", client.listenAddress().port())
-                            .with("magnet", torrent.magnet().toString()),
+                    () -> new SeedingEvent(
+                            torrent.name(),
+                            torrent.bytes(),
+                            torrent.infoHash().hex(),
+                            client.listenAddress().port(),
+                            torrent.magnet().toString()),
                     () -> "seeding " + TorrentFormatter.text(torrent) + ", at port "
                             + client.listenAddress().port() + "\n" + torrent.magnet());
             client.trackerProblems()
@@ -117,9 +117,7 @@ public final class SeedTorrentCommand extends CliCommand {
                 session.await("others", seeded.whenFailed());
             } finally {
                 long sent = seeded.progress().state().sent();
-                console.result(
-                        () -> JsonLine.event("seeded").with("sent", sent),
-                        () -> "uploaded: " + SizeText.of((double) sent));
+                console.result(() -> new SeededEvent(sent), () -> "uploaded: " + SizeText.of((double) sent));
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
@@ -179,4 +177,8 @@ public final class SeedTorrentCommand extends CliCommand {
         }
         return DownloadFolder.of(folder, name).target();
     }
+
+    record SeedingEvent(String name, long bytes, String infoHash, int port, String magnet) implements JsonEvent {}
+
+    record SeededEvent(long sent) implements JsonEvent {}
 }

@@ -2,7 +2,6 @@ package dev.starling.cli.torrent;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.internal.core.text.SizeText;
 import dev.starling.internal.host.problems.Subcode;
@@ -27,25 +26,20 @@ final class TorrentFormatter {
                 + SizeText.of((double) listing.bytes());
     }
 
-    static JsonLine json(String event, Metainfo torrent) {
+    static Fields fields(Metainfo torrent) {
         Listing listing = TorrentListing.of(torrent).listing();
-        return JsonLine.event(event)
-                .with("name", torrent.name())
-                .with("bytes", listing.bytes())
-                .with("files", listing.files())
-                .with("pieces", torrent.pieces())
-                .with("infoHash", torrent.infoHash().hex());
+        return new Fields(
+                torrent.name(),
+                listing.bytes(),
+                listing.files(),
+                torrent.pieces(),
+                torrent.infoHash().hex());
     }
 
-    /** Adds the field {@code sources} to an event. */
-    static JsonLine withSources(JsonLine event, List<TorrentSource> sources) {
-        return event.with(
-                "sources",
-                sources,
-                (line, source) -> line.with("kind", source.kind())
-                        .with("url", source.url())
-                        .with("status", source.status())
-                        .with("failed", source.failed()));
+    static List<SourceFields> sources(List<TorrentSource> sources) {
+        return sources.stream()
+                .map(source -> new SourceFields(source.kind(), source.url(), source.status(), source.failed()))
+                .toList();
     }
 
     static Progress progress(TorrentDownload.Progress now) {
@@ -70,4 +64,8 @@ final class TorrentFormatter {
                         ? message + ", or create one with 'starling torrent create'"
                         : message);
     }
+
+    record Fields(String name, long bytes, long files, long pieces, String infoHash) {}
+
+    record SourceFields(String kind, String url, String status, boolean failed) {}
 }

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Parser;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -54,9 +54,7 @@ public final class TrackerCommand extends CliCommand {
                 TrackerServer server = TrackerServer.open(world, listen)) {
             String at = server.listenAddress().toString();
             console.result(
-                    () -> JsonLine.event("listening")
-                            .with("http", "http://" + at + "/announce")
-                            .with("udp", "udp://" + at),
+                    () -> new ListeningEvent("http://" + at + "/announce", "udp://" + at),
                     () -> "http://" + at + "/announce\nudp://" + at);
             try {
                 stop.await();
@@ -68,4 +66,6 @@ public final class TrackerCommand extends CliCommand {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         }
     }
+
+    record ListeningEvent(String http, String udp) implements JsonEvent {}
 }

@@ -3,7 +3,8 @@ package dev.starling.cli.transfer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
@@ -98,11 +99,8 @@ final class ContactSend implements Delivery.Listener {
                 });
         if (console.json()) {
             console.out()
-                    .lineNow(JsonLine.event("waiting")
-                            .with("to", name)
-                            .with("reason", why.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                            .with("detail", detail)
-                            .end());
+                    .lineNow(new WaitingEvent(
+                            name, why.name().toLowerCase(Locale.ROOT).replace('_', '-'), detail));
         }
     }
 
@@ -114,17 +112,21 @@ final class ContactSend implements Delivery.Listener {
     @Override
     public void delivered(boolean earlier) {
         console.result(
-                () -> report.addTo(JsonLine.event("sent")
-                        .with("name", listing.name())
-                        .with("bytes", listing.bytes())
-                        .with("files", listing.files())
-                        .with("receivers", 1)
-                        .with("to", to.name())
-                        .with("earlier", earlier)),
+                () -> new SentEvent(new ListingFields(listing), 1, to.name(), earlier, report.fields()),
                 () -> ListingText.name(listing)
                         + (earlier
                                 ? " had already arrived at " + to.name() + ", before the last attempt was interrupted"
                                 : " has arrived at " + to.name())
                         + report.suffix());
     }
+
+    record WaitingEvent(String to, String reason, String detail) implements JsonEvent {}
+
+    record SentEvent(
+            @Inline ListingFields listing,
+            int receivers,
+            String to,
+            boolean earlier,
+            @Inline OmissionReport.Fields omissions)
+            implements JsonEvent {}
 }

@@ -4,7 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.PastedCommand;
 import dev.starling.cli.frame.Prompts;
@@ -183,7 +184,7 @@ public final class GetCommand extends CliCommand {
     private void print(String text, Console console) {
         if (console.json() || shell().outIsTerminal()) {
             console.result(
-                    () -> JsonLine.event("text").with("text", text),
+                    () -> new TextEvent(text),
                     () -> TerminalText.block(text.replace("\r\n", "\n").replaceFirst("\n\\z", "")));
             return;
         }
@@ -238,13 +239,7 @@ public final class GetCommand extends CliCommand {
             Console console) {
         if (console.json()) {
             console.out()
-                    .lineNow(JsonLine.event("offer")
-                            .with("name", files.name())
-                            .with("folder", files.folder())
-                            .with("bytes", files.bytes())
-                            .with("files", files.files())
-                            .with("from", files.from())
-                            .end());
+                    .lineNow(new OfferEvent(files.name(), files.folder(), files.bytes(), files.files(), files.from()));
         }
         if (toStdout() && files.folder()) {
             throw postponed(
@@ -309,11 +304,7 @@ public final class GetCommand extends CliCommand {
     private static void reportSaved(
             String where, Offered.Files files, Progress end, OmissionReport report, Console console) {
         console.result(
-                () -> report.addTo(JsonLine.event("received")
-                        .with("path", where)
-                        .with("bytes", files.bytes())
-                        .with("kept", end.resumed())
-                        .with("way", end.path())),
+                () -> new ReceivedEvent(where, files.bytes(), end.resumed(), end.path(), report.fields()),
                 () -> "saved: " + TerminalText.inline(where) + report.suffix());
     }
 
@@ -355,4 +346,15 @@ public final class GetCommand extends CliCommand {
                             + " are free there; free some space, or choose another path with --output");
         }
     }
+
+    record TextEvent(String text) implements JsonEvent {}
+
+    record OfferEvent(String name, boolean folder, long bytes, long files, String from) implements JsonEvent {}
+
+    record ReceivedEvent(
+            String path,
+            long bytes,
+            long kept,
+            String way,
+            @Inline OmissionReport.Fields omissions) implements JsonEvent {}
 }

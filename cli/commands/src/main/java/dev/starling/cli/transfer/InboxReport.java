@@ -1,7 +1,7 @@
 package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.inbox.Inbox;
@@ -25,12 +25,8 @@ abstract class InboxReport implements Inbox.Listener {
     public void accepted(PeerId sender, Listing listing) {
         note("receiving " + ListingText.of(listing) + " from " + nameOf(sender));
         if (json) {
-            JsonLine offer = JsonLine.event("offer")
-                    .with("name", listing.name())
-                    .with("folder", listing.folder())
-                    .with("bytes", listing.bytes())
-                    .with("files", listing.files())
-                    .with("from", nameOf(sender));
+            JsonEvent offer = new GetCommand.OfferEvent(
+                    listing.name(), listing.folder(), listing.bytes(), listing.files(), nameOf(sender));
             result(() -> offer, () -> "");
         }
     }
@@ -38,13 +34,10 @@ abstract class InboxReport implements Inbox.Listener {
     @Override
     public void saved(Inbox.Arrival arrival) {
         String path = arrival.path().toString();
-        JsonLine received = JsonLine.event("received")
-                .with("path", path)
-                .with("bytes", arrival.listing().bytes())
-                .with("kept", arrival.kept())
-                .with("from", nameOf(arrival.sender()));
         OmissionReport report = new OmissionReport(arrival.omissions());
-        result(() -> report.addTo(received), () -> "saved: " + TerminalText.inline(path) + report.suffix());
+        JsonEvent received = new ReceivedEvent(
+                path, arrival.listing().bytes(), arrival.kept(), nameOf(arrival.sender()), report.fields());
+        result(() -> received, () -> "saved: " + TerminalText.inline(path) + report.suffix());
     }
 
     @Override
@@ -58,4 +51,11 @@ abstract class InboxReport implements Inbox.Listener {
                 ? what + " was interrupted (" + reason + "); it resumes when the sender returns"
                 : what + " was not saved: " + reason;
     }
+
+    record ReceivedEvent(
+            String path,
+            long bytes,
+            long kept,
+            String from,
+            @Inline OmissionReport.Fields omissions) implements JsonEvent {}
 }

@@ -1,7 +1,6 @@
 package dev.starling.cli.transfer;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.transfer.Contents;
 import java.util.List;
@@ -38,9 +37,9 @@ public record OmissionReport(List<String> omissions, boolean accepted) {
         return accepted || omissions.isEmpty();
     }
 
-    /** Adds the fields {@code ok} and {@code omitted} to a summary. */
-    public JsonLine addTo(JsonLine summary) {
-        return summary.with("ok", isOk()).with("omitted", omissions);
+    /** Returns the keys for a JSON summary. */
+    public Fields fields() {
+        return new Fields(isOk(), omissions);
     }
 
     /** Returns the words that qualify a line such as "saved: holiday". */
@@ -57,4 +56,6 @@ public record OmissionReport(List<String> omissions, boolean accepted) {
                     + "; " + advice);
         }
     }
+
+    public record Fields(boolean ok, List<String> omitted) {}
 }

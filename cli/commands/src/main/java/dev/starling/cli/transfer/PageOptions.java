@@ -4,7 +4,8 @@ import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -120,14 +122,8 @@ final class PageOptions {
         Listing listing = contents == null ? null : contents.listing();
         OmissionReport report = contents == null ? new OmissionReport(List.of()) : OmissionReport.of(contents);
         console.result(
-                () -> {
-                    JsonLine line = report.addTo(JsonLine.event("sent").with("receivers", people));
-                    return listing == null
-                            ? line
-                            : line.with("name", listing.name())
-                                    .with("bytes", listing.bytes())
-                                    .with("files", listing.files());
-                },
+                () -> new SentEvent(
+                        people, report.fields(), Optional.ofNullable(listing).map(ListingFields::new)),
                 () -> (listing == null ? "the text" : TerminalText.inline(listing.name())) + " has arrived"
                         + (people == 1 ? "" : " at all " + people)
                         + report.suffix());
@@ -154,10 +150,7 @@ final class PageOptions {
             console.out().lineNow(QrCodeRenderer.lines(whole));
         }
         console.result(
-                () -> JsonLine.event("page")
-                        .with("url", whole)
-                        .with("port", port)
-                        .with("code", code.text()),
+                () -> new PageEvent(whole, port, code.text()),
                 () -> "page: " + page + "\ncode: " + TerminalText.inline(code.text()));
         console.note(
                 ip.isPrivate()
@@ -175,7 +168,7 @@ final class PageOptions {
         @Override
         public void downloaded(String what, long bytes, String who) {
             if (console.json()) {
-                line("given", "name", what, bytes, who);
+                console.out().lineNow(new GivenEvent(what, bytes, who));
             } else {
                 console.note(who + " downloaded " + TerminalText.inline(what) + ", " + SizeText.of((double) bytes));
             }
@@ -189,19 +182,10 @@ final class PageOptions {
         @Override
         public void uploaded(String where, long bytes, String who) {
             if (console.json()) {
-                line("left", "path", where, bytes, who);
+                console.out().lineNow(new LeftEvent(where, bytes, who));
             } else {
                 console.note(who + " uploaded " + TerminalText.inline(where) + ", " + SizeText.of((double) bytes));
             }
-        }
-
-        private void line(String event, String name, String value, long bytes, String who) {
-            console.out()
-                    .lineNow(JsonLine.event(event)
-                            .with(name, value)
-                            .with("bytes", bytes)
-                            .with("who", who)
-                            .end());
         }
 
         @Override
@@ -209,4 +193,15 @@ final class PageOptions {
             console.note(what);
         }
     }
+
+    record PageEvent(String url, int port, String code) implements JsonEvent {}
+
+    record GivenEvent(String name, long bytes, String who) implements JsonEvent {}
+
+    record LeftEvent(String path, long bytes, String who) implements JsonEvent {}
+
+    record SentEvent(
+            int receivers,
+            @Inline OmissionReport.Fields omissions,
+            @Inline Optional<ListingFields> listing) implements JsonEvent {}
 }

@@ -4,7 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -327,9 +328,7 @@ public final class SendCommand extends CliCommand {
             console.note("sending " + name + ", " + ListingText.size(listing));
         }
         Code made = session.await("the code", sending::code);
-        console.result(
-                () -> JsonLine.event("code").with("code", made.text()),
-                () -> "code: " + TerminalText.inline(made.text()));
+        console.result(() -> new CodeEvent(made.text()), () -> "code: " + TerminalText.inline(made.text()));
         ReceiverCommands commands = place.receiverCommands(this);
         console.note("the receiver runs  " + commands.starling(made) + "  or  " + commands.wormhole(made));
         if (receivers > 1) {
@@ -350,20 +349,29 @@ public final class SendCommand extends CliCommand {
         String sent = name;
         OmissionReport report = report(sending.acceptedOmissions(), sending.omissions());
         console.result(
-                () -> report.addTo(json(given, session)),
+                () -> json(given, session, report),
                 () -> sent + " has arrived" + (receivers == 1 ? "" : " at all " + receivers) + report.suffix());
         report.requireNone(OmissionReport.ADVICE);
         return ExitCode.DONE;
     }
 
-    private JsonLine json(@Nullable FileOffer given, HostSession session) {
-        JsonLine line = JsonLine.event("sent");
-        if (given != null) {
-            Listing listing = given.contents().listing();
-            line.with("name", listing.name()).with("bytes", listing.bytes()).with("files", listing.files());
-        }
+    private JsonEvent json(@Nullable FileOffer given, HostSession session, OmissionReport report) {
         // All bytes written to sockets, which shows how much the receivers exchanged among themselves.
         long uploaded = session.peer().status().counters().getOrDefault("links.link-bytes-out", 0L);
-        return line.with("receivers", receivers).with("uploaded", uploaded);
+        return new SentEvent(
+                Optional.ofNullable(given)
+                        .map(offer -> new ListingFields(offer.contents().listing())),
+                receivers,
+                uploaded,
+                report.fields());
     }
+
+    record CodeEvent(String code) implements JsonEvent {}
+
+    record SentEvent(
+            @Inline Optional<ListingFields> listing,
+            int receivers,
+            long uploaded,
+            @Inline OmissionReport.Fields omissions)
+            implements JsonEvent {}
 }
