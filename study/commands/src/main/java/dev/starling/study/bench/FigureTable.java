@@ -1,10 +1,12 @@
 package dev.starling.study.bench;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.testbed.srp.Measurement;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -85,28 +87,40 @@ public final class FigureTable implements Consumer<Measurement> {
                 .stripTrailing();
     }
 
-    private JsonLine json(Measurement figure) {
-        JsonLine line = JsonLine.event("figure")
-                .with("name", figure.name())
-                .with("claim", figure.what())
-                .with("source", figure.source())
-                .with("value", figure.value())
-                .with("unit", figure.unit())
-                .with("runs", figure.runs());
-        if (!verdicts) {
-            return line;
-        }
-        line = line.with("aim", figure.aim().toString());
-        return figure.aim().isSet() ? line.with("holds", figure.holds()) : line.withNull("holds");
+    private JsonEvent json(Measurement figure) {
+        return new FigureEvent(
+                figure.name(),
+                figure.what(),
+                figure.source(),
+                figure.value(),
+                figure.unit(),
+                figure.runs(),
+                verdicts
+                        ? Optional.of(new VerdictFields(
+                                figure.aim().toString(), figure.aim().isSet() ? figure.holds() : null))
+                        : Optional.empty());
     }
 
     /** Prints the summary, if this table has one, and returns whether all targets were met. */
     public boolean end() {
         if (verdicts) {
             console.result(
-                    () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),
-                    () -> (aims - missed) + " of " + aims + " targets are met");
+                    () -> new SummaryEvent(aims, missed), () -> (aims - missed) + " of " + aims + " targets are met");
         }
         return missed == 0;
     }
+
+    record SummaryEvent(int aims, int missed) implements JsonEvent {}
+
+    record FigureEvent(
+            String name,
+            String claim,
+            String source,
+            double value,
+            String unit,
+            int runs,
+            @Inline Optional<VerdictFields> verdict)
+            implements JsonEvent {}
+
+    record VerdictFields(String aim, @Nullable Boolean holds) {}
 }

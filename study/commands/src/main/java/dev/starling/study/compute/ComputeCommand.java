@@ -5,7 +5,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
@@ -379,9 +379,7 @@ public final class ComputeCommand extends CliCommand {
             JobPage opened = JobPage.open(shown);
             console.note("page: " + opened.url());
             if (console.json()) {
-                console.out()
-                        .lineNow(
-                                JsonLine.event("page").with("url", opened.url()).end());
+                console.out().lineNow(new PageEvent(opened.url()));
             }
             return opened;
         } catch (IOException e) {
@@ -433,4 +431,6 @@ public final class ComputeCommand extends CliCommand {
                                 ? " and " + (others.size() - SKIPPED_NAMES_MAX) + " more"
                                 : "");
     }
+
+    record PageEvent(String url) implements JsonEvent {}
 }

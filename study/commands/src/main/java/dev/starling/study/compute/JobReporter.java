@@ -2,7 +2,7 @@ package dev.starling.study.compute;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.compute.Outcome;
@@ -65,11 +65,7 @@ final class JobReporter implements UnitListener {
     public void failed(String unit, String reason) {
         failed.add(unit);
         if (console.json()) {
-            console.out()
-                    .lineNow(JsonLine.event("failed-unit")
-                            .with("unit", unit)
-                            .with("reason", reason)
-                            .end());
+            console.out().lineNow(new FailedUnitEvent(unit, reason));
         } else {
             note(TerminalText.inline(unit) + ": " + TerminalText.inline(reason));
         }
@@ -108,12 +104,7 @@ final class JobReporter implements UnitListener {
                 .filter(one -> !one.peer().equals(Job.OWN) && (one.credit() > 0 || one.banned()))
                 .toList();
         if (console.json()) {
-            helpers.forEach(one -> console.out()
-                    .lineNow(JsonLine.event("helper")
-                            .with("peer", one.peer())
-                            .with("credit", one.credit())
-                            .with("caught", one.banned())
-                            .end()));
+            helpers.forEach(one -> console.out().lineNow(new HelperEvent(one.peer(), one.credit(), one.banned())));
         }
         if (unconfirmed > 0) {
             note("results computed by only one volunteer: " + unconfirmed + " of " + all
@@ -155,11 +146,7 @@ final class JobReporter implements UnitListener {
 
     private void last(long computations, String more) {
         console.result(
-                () -> JsonLine.event("summary")
-                        .with("units", all)
-                        .with("done", done.size())
-                        .with("failed", failed.size())
-                        .with("computations", computations),
+                () -> new SummaryEvent(all, done.size(), failed.size(), computations),
                 () -> done.size() + " of " + all + " done" + (failed.isEmpty() ? "" : ", " + failed.size() + " failed")
                         + more);
     }
@@ -189,4 +176,10 @@ final class JobReporter implements UnitListener {
             case REFUSED -> "the program cannot be run" + stderr;
         };
     }
+
+    record FailedUnitEvent(String unit, String reason) implements JsonEvent {}
+
+    record HelperEvent(String peer, long credit, boolean caught) implements JsonEvent {}
+
+    record SummaryEvent(int units, int done, int failed, long computations) implements JsonEvent {}
 }

@@ -3,7 +3,7 @@ package dev.starling.study.compute;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Parser;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
@@ -170,11 +170,7 @@ public final class VolunteerCommand extends CliCommand {
             if (!now.equals(before)) {
                 volunteer.cores(now.isEmpty() ? parallelism : 0);
                 if (console.json()) {
-                    console.out()
-                            .lineNow((now.isEmpty()
-                                            ? JsonLine.event("resumed")
-                                            : JsonLine.event("paused").with("reason", now))
-                                    .end());
+                    console.out().lineNow(now.isEmpty() ? new ResumedEvent() : new PausedEvent(now));
                 } else {
                     console.note(now.isEmpty() ? "resumed" : "paused: " + now);
                 }
@@ -201,14 +197,11 @@ public final class VolunteerCommand extends CliCommand {
                 return;
             }
             if (console.json()) {
-                JsonLine line = JsonLine.event("job")
-                        .with("submitter", now.submitter().toString())
-                        .with("name", now.name());
                 console.out()
-                        .lineNow((now.refused().isEmpty()
-                                        ? line.withNull("refused")
-                                        : line.with("refused", now.refused()))
-                                .end());
+                        .lineNow(new JobEvent(
+                                now.submitter().toString(),
+                                now.name(),
+                                now.refused().isEmpty() ? null : now.refused()));
             } else {
                 String name = TerminalText.inline(now.name()) + " of " + now.submitter();
                 console.note(now.refused().isEmpty() ? "accepts " + name : "refuses " + name + ": " + now.refused());
@@ -219,10 +212,7 @@ public final class VolunteerCommand extends CliCommand {
             long done = all.stream().mapToLong(VolunteerJob::done).sum();
             long credit = all.stream().mapToLong(VolunteerJob::credit).sum();
             console.result(
-                    () -> JsonLine.event("summary")
-                            .with("jobs", all.size())
-                            .with("done", done)
-                            .with("credit", credit),
+                    () -> new SummaryEvent(all.size(), done, credit),
                     () -> done + (done == 1 ? " result" : " results") + " for " + all.size()
                             + (all.size() == 1 ? " job" : " jobs") + ", " + credit + " steps");
         }
@@ -234,4 +224,12 @@ public final class VolunteerCommand extends CliCommand {
             return DailyTimeRange.parse(text);
         }
     }
+
+    record SummaryEvent(int jobs, long done, long credit) implements JsonEvent {}
+
+    record JobEvent(String submitter, String name, @Nullable String refused) implements JsonEvent {}
+
+    record PausedEvent(String reason) implements JsonEvent {}
+
+    record ResumedEvent() implements JsonEvent {}
 }

@@ -2,7 +2,7 @@ package dev.starling.study.sharing;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -148,10 +148,7 @@ public final class LiveGnutellaCommand extends CliCommand {
             Endpoint at = made.address();
             int files = shared.map(SharedFiles::files).orElse(0);
             results.print(
-                    () -> JsonLine.event("listening")
-                            .with("address", at.toString())
-                            .with("role", own.toString())
-                            .with("files", files),
+                    () -> new ListeningEvent(at.toString(), own.toString(), files),
                     () -> "listening at " + at + " as " + own + ", sharing "
                             + (files == 1 ? "1 file" : files + " files"));
             shared.ifPresent(SharedFiles::digesting);
@@ -210,10 +207,10 @@ public final class LiveGnutellaCommand extends CliCommand {
         public void met(GnutellaClient.Neighbour neighbour) {
             if (results.json()) {
                 results.print(
-                        () -> JsonLine.event("neighbour")
-                                .with("address", neighbour.address().toString())
-                                .with("role", neighbour.position().toString())
-                                .with("program", neighbour.program()),
+                        () -> new NeighbourEvent(
+                                neighbour.address().toString(),
+                                neighbour.position().toString(),
+                                neighbour.program()),
                         () -> "");
             } else {
                 results.note("connected: " + text(neighbour));
@@ -249,4 +246,8 @@ public final class LiveGnutellaCommand extends CliCommand {
         return neighbour.address() + ", " + neighbour.position()
                 + (neighbour.program().isEmpty() ? "" : ", " + TerminalText.inline(neighbour.program()));
     }
+
+    record ListeningEvent(String address, String role, int files) implements JsonEvent {}
+
+    record NeighbourEvent(String address, String role, String program) implements JsonEvent {}
 }

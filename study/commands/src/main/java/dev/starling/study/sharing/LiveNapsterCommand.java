@@ -3,7 +3,7 @@ package dev.starling.study.sharing;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
@@ -120,7 +120,7 @@ public final class LiveNapsterCommand extends CliCommand {
         Multiaddr at = SharingOptions.listen(this, listen == null ? SERVER : listen);
         try (NapsterServerRunner hub = new NapsterServerRunner(world, at, random(), new TrafficCounter())) {
             String address = hub.address().toString();
-            console.result(() -> JsonLine.event("listening").with("address", address), () -> "listening at " + address);
+            console.result(() -> new ListeningEvent(address), () -> "listening at " + address);
             stop.await();
             throw new IllegalStateException("StopSignal.await ends only by throwing");
         }
@@ -220,10 +220,7 @@ public final class LiveNapsterCommand extends CliCommand {
         @Override
         public void joined(int files) {
             results.print(
-                    () -> JsonLine.event("joined")
-                            .with("server", server.toString())
-                            .with("nick", nick)
-                            .with("files", files),
+                    () -> new JoinedEvent(server.toString(), nick, files),
                     () -> "joined " + server + " as " + nick + ", sharing "
                             + (files == 1 ? "1 file" : files + " files"));
         }
@@ -245,4 +242,8 @@ public final class LiveNapsterCommand extends CliCommand {
                             + "; try another --nick or --server"));
         }
     }
+
+    record ListeningEvent(String address) implements JsonEvent {}
+
+    record JoinedEvent(String server, String nick, int files) implements JsonEvent {}
 }

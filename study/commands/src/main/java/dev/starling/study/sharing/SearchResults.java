@@ -1,6 +1,6 @@
 package dev.starling.study.sharing;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.filesharing.transfer.FileDownload;
 import dev.starling.filesharing.transfer.FoundFile;
@@ -54,15 +54,12 @@ final class SearchResults {
             }
         }
         results.print(
-                () -> {
-                    JsonLine line = JsonLine.event("found")
-                            .with("number", number)
-                            .with("name", found.name())
-                            .with("bytes", found.bytes())
-                            .with("owner", found.owner());
-                    found.sha1().ifPresent(sha1 -> line.with("sha1", sha1.hex()));
-                    return line;
-                },
+                () -> new FoundEvent(
+                        number,
+                        found.name(),
+                        found.bytes(),
+                        found.owner(),
+                        found.sha1().map(sha1 -> sha1.hex())),
                 () -> number + "  " + TerminalText.inline(found.name()) + "  " + SizeText.of((double) found.bytes())
                         + "  "
                         + results.paint().faint(TerminalText.inline(found.owner())));
@@ -119,4 +116,6 @@ final class SearchResults {
             return !answers.isEmpty();
         }
     }
+
+    record FoundEvent(int number, String name, long bytes, String owner, Optional<String> sha1) implements JsonEvent {}
 }

@@ -3,7 +3,7 @@ package dev.starling.study.sharing;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
@@ -260,10 +260,8 @@ final class SharingSession {
                         found.name(),
                         () -> fetch.complete().await(LONG).orElseThrow());
                 console.result(
-                        () -> JsonLine.event("received")
-                                .with("path", where)
-                                .with("bytes", found.bytes())
-                                .with("checked", found.sha1().isPresent()),
+                        () -> new ReceivedEvent(
+                                where, found.bytes(), found.sha1().isPresent()),
                         () -> "saved: " + TerminalText.inline(where));
                 if (found.sha1().isEmpty()) {
                     console.note("no source reported a digest, so only the file's length was checked");
@@ -298,4 +296,6 @@ final class SharingSession {
     private String notConnected() {
         return "not connected to any peer or server; check the address given with " + addressOption;
     }
+
+    record ReceivedEvent(String path, long bytes, boolean checked) implements JsonEvent {}
 }

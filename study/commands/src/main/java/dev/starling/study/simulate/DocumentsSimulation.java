@@ -4,7 +4,6 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.DocumentsExperiment;
@@ -76,20 +75,20 @@ final class DocumentsSimulation extends Simulation {
     }
 
     private static void printRun(Console console, DocumentsExperiment.Run run) {
-        Supplier<JsonEvent> line = () -> JsonLine.event("run")
-                .with("seed", run.seed())
-                .with("peers", run.peers())
-                .with("equal", run.equal())
-                .with("edits", run.edits())
-                .with("editors", run.editors())
-                .with("missing", run.missing())
-                .with("contradictions", run.contradictions())
-                .with("crashed", run.crashed())
-                .with("togetherSeconds", run.togetherSeconds())
-                .with("documentBytes", run.documentBytes())
-                .with("events", run.events())
-                .with("cpuSeconds", run.cpuSeconds())
-                .with("traceHash", run.traceHash());
+        Supplier<JsonEvent> line = () -> new RunEvent(
+                run.seed(),
+                run.peers(),
+                run.equal(),
+                run.edits(),
+                run.editors(),
+                run.missing(),
+                run.contradictions(),
+                run.crashed(),
+                run.togetherSeconds(),
+                run.documentBytes(),
+                run.events(),
+                run.cpuSeconds(),
+                run.traceHash());
         console.result(
                 line,
                 () -> String.format(
@@ -111,4 +110,20 @@ final class DocumentsSimulation extends Simulation {
                         run.cpuSeconds(),
                         run.traceHash()));
     }
+
+    record RunEvent(
+            long seed,
+            int peers,
+            int equal,
+            int edits,
+            int editors,
+            int missing,
+            int contradictions,
+            int crashed,
+            int togetherSeconds,
+            int documentBytes,
+            long events,
+            double cpuSeconds,
+            String traceHash)
+            implements JsonEvent {}
 }

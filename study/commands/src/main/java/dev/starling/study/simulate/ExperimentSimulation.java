@@ -1,7 +1,7 @@
 package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
@@ -130,7 +130,7 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
     private static void printCost(Console console, double cpuSeconds) {
         long heap = Runtime.getRuntime().totalMemory();
         console.result(
-                () -> JsonLine.event("cost").with("cpuSeconds", cpuSeconds).with("heapBytes", heap),
+                () -> new CostEvent(cpuSeconds, heap),
                 () -> String.format(Locale.ROOT, "cost: %.2f CPU-seconds, %d MB of heap", cpuSeconds, heap >> 20));
     }
 
@@ -151,4 +151,6 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
             return experiment.run(seed);
         };
     }
+
+    record CostEvent(double cpuSeconds, long heapBytes) implements JsonEvent {}
 }

@@ -3,7 +3,6 @@ package dev.starling.study.simulate;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.HostsExperiment;
@@ -80,19 +79,19 @@ final class HostsSimulation extends Simulation {
     }
 
     private static void printRun(Console console, HostsExperiment.Run run) {
-        Supplier<JsonEvent> line = () -> JsonLine.event("run")
-                .with("seed", run.seed())
-                .with("hosts", run.hosts())
-                .with("connections", run.connections())
-                .with("handshakes", run.handshakes())
-                .with("pings", run.pings())
-                .with("failed", run.failed())
-                .with("virtualSeconds", run.virtualSeconds())
-                .with("events", run.events())
-                .with("cpuSeconds", run.cpuSeconds())
-                .with("heapBytes", run.heapBytes())
-                .with("heapBytesPerHost", run.heapBytes() / run.hosts())
-                .with("traceHash", run.traceHash());
+        Supplier<JsonEvent> line = () -> new RunEvent(
+                run.seed(),
+                run.hosts(),
+                run.connections(),
+                run.handshakes(),
+                run.pings(),
+                run.failed(),
+                run.virtualSeconds(),
+                run.events(),
+                run.cpuSeconds(),
+                run.heapBytes(),
+                run.heapBytes() / run.hosts(),
+                run.traceHash());
         console.result(
                 line,
                 () -> String.format(
@@ -120,11 +119,7 @@ final class HostsSimulation extends Simulation {
         long heap =
                 runs.stream().mapToLong(HostsExperiment.Run::heapBytes).max().orElse(0);
         int failed = runs.stream().mapToInt(HostsExperiment.Run::failed).sum();
-        Supplier<JsonEvent> line = () -> JsonLine.event("summary")
-                .with("runs", runs.size())
-                .with("failed", failed)
-                .with("cpuSeconds", cpu)
-                .with("heapBytesMax", heap);
+        Supplier<JsonEvent> line = () -> new SummaryEvent(runs.size(), failed, cpu, heap);
         printUnlessRedundant(
                 console,
                 line,
@@ -136,4 +131,21 @@ final class HostsSimulation extends Simulation {
                         cpu,
                         heap / KIB / KIB));
     }
+
+    record RunEvent(
+            long seed,
+            int hosts,
+            int connections,
+            long handshakes,
+            int pings,
+            int failed,
+            double virtualSeconds,
+            long events,
+            double cpuSeconds,
+            long heapBytes,
+            long heapBytesPerHost,
+            String traceHash)
+            implements JsonEvent {}
+
+    record SummaryEvent(int runs, int failed, double cpuSeconds, long heapBytesMax) implements JsonEvent {}
 }

@@ -7,7 +7,7 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FractionConverter;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Range;
 import dev.starling.cli.frame.Shell;
@@ -125,15 +125,15 @@ public final class LabCommand extends ActionsCommand {
 
         private static void list(Console console, Claim claim) {
             console.result(
-                    () -> JsonLine.event("claim")
-                            .with("name", claim.name())
-                            .with("says", claim.says())
-                            .with("source", claim.source())
-                            .with("form", claim.form())
-                            .with("setting", claim.setting())
-                            .with("tolerance", claim.tolerance())
-                            .with("points", claim.points().size())
-                            .with("seedsFrom", 1),
+                    () -> new ClaimEvent(
+                            claim.name(),
+                            claim.says(),
+                            claim.source(),
+                            claim.form(),
+                            claim.setting(),
+                            claim.tolerance(),
+                            claim.points().size(),
+                            1),
                     () -> LabRun.withSymbols(
                                     claim,
                                     String.format(
@@ -271,11 +271,8 @@ public final class LabCommand extends ActionsCommand {
                 Series.run(experiment, 1, runs, threads.count, outcomes::add);
                 Summary summary = new Summary(outcomes);
                 console.result(
-                        () -> JsonLine.event("way")
-                                .with("way", method)
-                                .with("copiesPerPeer", summary.mean("copiesPerPeer"))
-                                .with("reach", summary.mean("reach"))
-                                .with("steps", summary.mean("steps")),
+                        () -> new WayEvent(
+                                method, summary.mean("copiesPerPeer"), summary.mean("reach"), summary.mean("steps")),
                         () -> String.format(
                                 Locale.ROOT,
                                 "%-26s %6.2f copies per peer, reaches %7.3f %% in %.1f hops or rounds",
@@ -340,4 +337,17 @@ public final class LabCommand extends ActionsCommand {
             });
         }
     }
+
+    record ClaimEvent(
+            String name,
+            String says,
+            String source,
+            String form,
+            String setting,
+            String tolerance,
+            int points,
+            int seedsFrom)
+            implements JsonEvent {}
+
+    record WayEvent(String way, double copiesPerPeer, double reach, double steps) implements JsonEvent {}
 }

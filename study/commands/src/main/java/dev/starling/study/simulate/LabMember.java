@@ -3,7 +3,7 @@ package dev.starling.study.simulate;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.core.Endpoint;
@@ -23,10 +23,7 @@ final class LabMember {
         try (ClusterMember member = ClusterMember.start(listen, others, service)) {
             String address = member.address();
             console.result(
-                    () -> JsonLine.event("listening")
-                            .with("address", address)
-                            .with("threads", threads)
-                            .with("members", member.members()),
+                    () -> new ListeningEvent(address, threads, member.members()),
                     () -> "offering " + threads + (threads == 1 ? " thread" : " threads") + " at " + address
                             + (others.isEmpty() ? "" : ", one of " + member.members() + " members")
                             + "\nelsewhere: starling lab run all --cluster " + address);
@@ -41,4 +38,6 @@ final class LabMember {
             throw WorkerPool.withoutHazelcast(e);
         }
     }
+
+    record ListeningEvent(String address, int threads, int members) implements JsonEvent {}
 }

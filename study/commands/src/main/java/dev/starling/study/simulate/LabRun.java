@@ -2,7 +2,8 @@ package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.internal.store.disk.FileProblems;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -110,7 +112,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
         store.report(findings);
         store.keep(
                 "findings.jsonl",
-                findings.stream().map(finding -> json(finding).end() + "\n").collect(Collectors.joining()));
+                findings.stream().map(finding -> json(finding).toJson() + "\n").collect(Collectors.joining()));
         summary(console, findings);
     }
 
@@ -148,39 +150,40 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
                         .collect(Collectors.joining());
     }
 
-    private static JsonLine json(Finding finding) {
-        return JsonLine.event("finding")
-                .with("claim", finding.claim().name())
-                .with("verdict", finding.verdict().toString())
-                .with("worst", finding.worst())
-                .within("points", points -> {
-                    for (int i = 0; i < finding.measured().size(); i++) {
-                        Claim.Point point = finding.claim().points().get(i);
-                        Summary.Spread spread = finding.measured().get(i);
-                        points.within(
-                                point.label(),
-                                fields -> fields.with("number", point.number())
-                                        .with("claimed", point.claimed())
-                                        .with("within", point.within())
-                                        .with("measured", spread.mean())
-                                        .with("sd", spread.sd())
-                                        .with("runs", point.runs()));
-                    }
-                });
+    private static JsonEvent json(Finding finding) {
+        Map<String, PointFields> points = new LinkedHashMap<>();
+        for (int i = 0; i < finding.measured().size(); i++) {
+            Claim.Point point = finding.claim().points().get(i);
+            Summary.Spread spread = finding.measured().get(i);
+            points.put(
+                    point.label(),
+                    new PointFields(
+                            point.number(), point.claimed(), point.within(), spread.mean(), spread.sd(), point.runs()));
+        }
+        return new FindingEvent(finding.claim().name(), finding.verdict().toString(), finding.worst(), points);
     }
 
     private void summary(Console console, List<Finding> findings) {
-        JsonLine line = JsonLine.event("summary").with("claims", findings.size());
+        Map<String, Long> verdicts = new LinkedHashMap<>();
         StringBuilder text = new StringBuilder("Verdicts of " + findings.size() + " claims:");
         for (Claim.Verdict verdict : Claim.Verdict.values()) {
             long count = findings.stream().filter(f -> f.verdict() == verdict).count();
-            line.with(verdict.toString(), count);
+            verdicts.put(verdict.toString(), count);
             String name = verdict == Claim.Verdict.HOLDS_WITHIN
                     ? "holds within three times the tolerance"
                     : verdict.toString();
             text.append(String.format(Locale.ROOT, "\n%4d  %s", count, name));
         }
         String report = out.resolve("report.html").toString();
-        console.result(() -> line.with("report", report), () -> text + "\nReport: " + TerminalText.block(report));
+        console.result(
+                () -> new SummaryEvent(findings.size(), verdicts, report),
+                () -> text + "\nReport: " + TerminalText.block(report));
     }
+
+    record FindingEvent(String claim, String verdict, double worst, Map<String, PointFields> points)
+            implements JsonEvent {}
+
+    record PointFields(String number, double claimed, double within, double measured, double sd, int runs) {}
+
+    record SummaryEvent(int claims, @Inline Map<String, Long> verdicts, String report) implements JsonEvent {}
 }

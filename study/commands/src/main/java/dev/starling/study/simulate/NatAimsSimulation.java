@@ -1,7 +1,7 @@
 package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.nat.TraversalTargets;
@@ -38,14 +38,9 @@ final class NatAimsSimulation extends Simulation {
         return all.stream().allMatch(TraversalTargets.Figure::met);
     }
 
-    private static JsonLine json(TraversalTargets.Figure figure) {
-        return JsonLine.event("figure")
-                .with("name", figure.name())
-                .with("value", figure.value())
-                .with("aim", figure.aim())
-                .with("unit", figure.unit())
-                .with("samples", figure.samples())
-                .with("met", figure.met());
+    private static JsonEvent json(TraversalTargets.Figure figure) {
+        return new FigureEvent(
+                figure.name(), figure.value(), figure.aim(), figure.unit(), figure.samples(), figure.met());
     }
 
     private static String text(TraversalTargets.Figure figure) {
@@ -66,4 +61,7 @@ final class NatAimsSimulation extends Simulation {
         super.narrowHelp(whole);
         whole.remove(whole.findOption("--peers"));
     }
+
+    record FigureEvent(String name, double value, double aim, String unit, int samples, boolean met)
+            implements JsonEvent {}
 }

@@ -1,7 +1,7 @@
 package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.nat.NatPairExperiment.Transport;
@@ -77,20 +77,14 @@ final class NatChangesSimulation extends Simulation {
             }
         }
         long longest = rows.stream().mapToLong(Row::silenceMs).max().orElse(0);
-        console.result(
-                () -> JsonLine.event("summary").with("kind", nat).with("silenceMs", longest),
-                () -> "longest interruption: " + longest + " ms");
+        console.result(() -> new SummaryEvent(nat, longest), () -> "longest interruption: " + longest + " ms");
         return longest <= withinMs;
     }
 
     private static void printRow(Console console, Row row) {
         String what = row.what().name().toLowerCase(Locale.ROOT);
         console.result(
-                () -> JsonLine.event("change")
-                        .with("transport", row.transport().word())
-                        .with("what", what)
-                        .with("side", row.side())
-                        .with("silenceMs", row.silenceMs()),
+                () -> new ChangeEvent(row.transport().word(), what, row.side(), row.silenceMs()),
                 () -> String.format(
                         Locale.ROOT,
                         "%-5s %-19s %-17s interrupted for %6d ms",
@@ -106,4 +100,8 @@ final class NatChangesSimulation extends Simulation {
         super.narrowHelp(whole);
         whole.remove(whole.findOption("--peers"));
     }
+
+    record SummaryEvent(String kind, long silenceMs) implements JsonEvent {}
+
+    record ChangeEvent(String transport, String what, String side, long silenceMs) implements JsonEvent {}
 }

@@ -2,7 +2,7 @@ package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.internal.store.disk.FileProblems;
@@ -99,11 +99,8 @@ final class NatMatrixSimulation extends Simulation {
             matrix.cells().forEach(cell -> console.result(() -> pair(matrix, cell), () -> ""));
         }
         console.result(
-                () -> JsonLine.event("summary")
-                        .with("transport", matrix.transport().word())
-                        .with("pairs", matrix.cells().size())
-                        .with("connected", matrix.connected())
-                        .with("direct", matrix.direct()),
+                () -> new SummaryEvent(
+                        matrix.transport().word(), matrix.cells().size(), matrix.connected(), matrix.direct()),
                 () -> table(matrix));
         return matrix.connected() == 1;
     }
@@ -137,27 +134,25 @@ final class NatMatrixSimulation extends Simulation {
         }
     }
 
-    private static JsonLine pair(NatMatrix matrix, NatMatrix.Cell cell) {
-        JsonLine line = JsonLine.event("pair")
-                .with("transport", matrix.transport().word())
-                .with("caller", cell.caller().word())
-                .with("called", cell.called().word())
-                .with("connected", cell.connected())
-                .with("direct", cell.direct());
-        time(line, "connectedMs", cell.connectedAfter());
-        time(line, "directMs", cell.directAfter());
-        time(line, "directMsP95", cell.directMostlyAfter());
-        return line.with("method", cell.way())
-                .with(
-                        "probesMax",
-                        cell.runs().stream()
-                                .mapToInt(NatPairExperiment.Outcome::probes)
-                                .max()
-                                .orElse(0));
+    private static JsonEvent pair(NatMatrix matrix, NatMatrix.Cell cell) {
+        return new PairEvent(
+                matrix.transport().word(),
+                cell.caller().word(),
+                cell.called().word(),
+                cell.connected(),
+                cell.direct(),
+                millis(cell.connectedAfter()),
+                millis(cell.directAfter()),
+                millis(cell.directMostlyAfter()),
+                cell.way(),
+                cell.runs().stream()
+                        .mapToInt(NatPairExperiment.Outcome::probes)
+                        .max()
+                        .orElse(0));
     }
 
-    private static void time(JsonLine line, String name, Optional<Duration> time) {
-        time.ifPresentOrElse(after -> line.with(name, after.toMillis()), () -> line.withNull(name));
+    private static @Nullable Long millis(Optional<Duration> time) {
+        return time.map(Duration::toMillis).orElse(null);
     }
 
     private static String table(NatMatrix matrix) {
@@ -183,4 +178,19 @@ final class NatMatrixSimulation extends Simulation {
         super.narrowHelp(whole);
         whole.remove(whole.findOption("--peers"));
     }
+
+    record SummaryEvent(String transport, int pairs, double connected, double direct) implements JsonEvent {}
+
+    record PairEvent(
+            String transport,
+            String caller,
+            String called,
+            double connected,
+            double direct,
+            @Nullable Long connectedMs,
+            @Nullable Long directMs,
+            @Nullable Long directMsP95,
+            String method,
+            int probesMax)
+            implements JsonEvent {}
 }

@@ -1,11 +1,13 @@
 package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.nat.NatMeshExperiment;
+import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -55,15 +57,13 @@ final class NatMixSimulation extends Simulation {
         return allConnected;
     }
 
-    private static JsonLine json(long seed, NatMeshExperiment mix) {
-        JsonLine line = JsonLine.event("run")
-                .with("seed", seed)
-                .with("pairs", mix.pairs())
-                .with("connected", mix.connected())
-                .with("direct", mix.direct());
-        return mix.connectedAfter()
-                .map(after -> line.with("connectedMs", after.toMillis()))
-                .orElseGet(() -> line.withNull("connectedMs"));
+    private static JsonEvent json(long seed, NatMeshExperiment mix) {
+        return new RunEvent(
+                seed,
+                mix.pairs(),
+                mix.connected(),
+                mix.direct(),
+                mix.connectedAfter().map(Duration::toMillis).orElse(null));
     }
 
     private static String text(long seed, NatMeshExperiment mix) {
@@ -78,4 +78,11 @@ final class NatMixSimulation extends Simulation {
                         .orElse(""),
                 100.0 * mix.direct() / mix.pairs());
     }
+
+    record RunEvent(
+            long seed,
+            int pairs,
+            int connected,
+            int direct,
+            @Nullable Long connectedMs) implements JsonEvent {}
 }

@@ -1,6 +1,7 @@
 package dev.starling.study.simulate;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.lab.experiment.Outcome;
 import dev.starling.lab.experiment.Summary;
 import dev.starling.lab.experiment.Summary.Spread;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
@@ -25,34 +28,37 @@ final class OutcomeFormatter {
     private OutcomeFormatter() {}
 
     /** Formats one run as JSON. */
-    static JsonLine run(Outcome outcome) {
-        JsonLine line = JsonLine.event("run").with("seed", outcome.seed());
+    static JsonEvent run(Outcome outcome) {
+        Map<String, Object> values = new LinkedHashMap<>();
         for (Outcome.Value value : outcome.values()) {
-            if (value.row()) {
-                line.with(value.name(), value.numbers());
-            } else {
-                number(line, value.name(), value.number());
-            }
+            values.put(value.name(), value.row() ? jsonNumbers(value.numbers()) : jsonNumber(value.number()));
         }
-        return line;
+        return new RunEvent(outcome.seed(), values);
     }
 
     /** Formats the summary as JSON: the means under the values' names, then their distributions. */
-    static JsonLine summary(Summary summary) {
-        JsonLine line = JsonLine.event("summary").with("runs", summary.runs());
-        summary.spreads().forEach(spread -> line.with(meanName(spread), spread.mean()));
-        summary.rows().forEach(line::with);
-        within(line, "sd", summary, Spread::sd);
-        within(line, "min", summary, Spread::min);
-        within(line, "p50", summary, Spread::p50);
-        within(line, "p90", summary, Spread::p90);
-        within(line, "p99", summary, Spread::p99);
-        within(line, "max", summary, Spread::max);
-        return line.within(
-                "missing",
-                missing -> summary.spreads().stream()
-                        .filter(spread -> spread.missing() > 0)
-                        .forEach(spread -> missing.with(spread.name(), spread.missing())));
+    static JsonEvent summary(Summary summary) {
+        Map<String, Double> means = new LinkedHashMap<>();
+        Map<String, Integer> missing = new LinkedHashMap<>();
+        for (Spread spread : summary.spreads()) {
+            means.put(meanName(spread), spread.mean());
+            if (spread.missing() > 0) {
+                missing.put(spread.name(), spread.missing());
+            }
+        }
+        Map<String, List<Number>> rows = new LinkedHashMap<>();
+        summary.rows().forEach((name, row) -> rows.put(name, jsonNumbers(row)));
+        return new SummaryEvent(
+                summary.runs(),
+                means,
+                rows,
+                byName(summary, Spread::sd),
+                byName(summary, Spread::min),
+                byName(summary, Spread::p50),
+                byName(summary, Spread::p90),
+                byName(summary, Spread::p99),
+                byName(summary, Spread::max),
+                missing);
     }
 
     /** Returns the field for a mean. The summary's field "missing" counts the runs that lack a value. */
@@ -60,20 +66,22 @@ final class OutcomeFormatter {
         return spread.name().equals("missing") ? "missingMean" : spread.name();
     }
 
-    private static void within(JsonLine line, String name, Summary summary, ToDoubleFunction<Spread> number) {
-        line.within(
-                name,
-                fields -> summary.spreads()
-                        .forEach(spread -> number(fields, spread.name(), number.applyAsDouble(spread))));
+    private static Map<String, Number> byName(Summary summary, ToDoubleFunction<Spread> statistic) {
+        Map<String, Number> numbers = new LinkedHashMap<>();
+        summary.spreads().forEach(spread -> numbers.put(spread.name(), jsonNumber(statistic.applyAsDouble(spread))));
+        return numbers;
     }
 
-    /** Adds a number, as an integer if it is whole. */
-    private static void number(JsonLine line, String name, double number) {
+    private static List<Number> jsonNumbers(double[] row) {
+        return DoubleStream.of(row).mapToObj(OutcomeFormatter::jsonNumber).toList();
+    }
+
+    /** Returns a number, as an integer if it is whole. */
+    private static Number jsonNumber(double number) {
         if (number == Math.rint(number) && Math.abs(number) < 1e15) {
-            line.with(name, (long) number);
-        } else {
-            line.with(name, number);
+            return (long) number;
         }
+        return number;
     }
 
     /** Formats one run as text. */
@@ -171,4 +179,19 @@ final class OutcomeFormatter {
     static String runs(int count) {
         return count + (count == 1 ? " run" : " runs");
     }
+
+    record RunEvent(long seed, @Inline Map<String, Object> values) implements JsonEvent {}
+
+    record SummaryEvent(
+            int runs,
+            @Inline Map<String, Double> means,
+            @Inline Map<String, List<Number>> rows,
+            Map<String, Number> sd,
+            Map<String, Number> min,
+            Map<String, Number> p50,
+            Map<String, Number> p90,
+            Map<String, Number> p99,
+            Map<String, Number> max,
+            Map<String, Integer> missing)
+            implements JsonEvent {}
 }

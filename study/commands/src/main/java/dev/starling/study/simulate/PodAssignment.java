@@ -2,13 +2,15 @@ package dev.starling.study.simulate;
 
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.lab.experiment.Crew;
 import dev.starling.lab.experiment.Outcome;
 import dev.starling.lab.experiment.Sweep;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
@@ -30,13 +32,7 @@ record PodAssignment(List<String> command, List<Sweep> sweeps, int pods) {
 
     /** Executes one pod's runs, and prints each as a JSON line at full precision. */
     void run(Console console, int pod, Crew crew) {
-        console.out()
-                .lineNow(JsonLine.event("share")
-                        .with("pod", pod)
-                        .with("pods", pods)
-                        .with("starling", BuildInfo.load().name())
-                        .with("command", command)
-                        .end());
+        console.out().lineNow(new ShareEvent(pod, pods, BuildInfo.load().name(), command));
         List<Crew.Batch> batches = new ArrayList<>();
         int before = 0;
         for (Sweep sweep : sweeps) {
@@ -49,20 +45,22 @@ record PodAssignment(List<String> command, List<Sweep> sweeps, int pods) {
         }
         for (int i = 0; i < batches.size(); i++) {
             List<String> words = sweeps.get(i).words();
-            batches.get(i).each(outcome -> console.out().lineNow(line(words, outcome)));
+            batches.get(i).each(outcome -> console.out().lineNow(json(words, outcome)));
         }
     }
 
-    private static String line(List<String> words, Outcome outcome) {
-        return JsonLine.event("outcome")
-                .with("of", words)
-                .with("seed", outcome.seed())
-                .within("values", values -> outcome.values().forEach(value -> values.with(value.name(), text(value))))
-                .end();
+    private static JsonEvent json(List<String> words, Outcome outcome) {
+        Map<String, String> values = new LinkedHashMap<>();
+        outcome.values().forEach(value -> values.put(value.name(), text(value)));
+        return new OutcomeEvent(words, outcome.seed(), values);
     }
 
     /** Formats a value as Java does, which preserves NaN and infinity. */
     private static String text(Outcome.Value value) {
         return value.row() ? Arrays.toString(value.numbers()) : String.valueOf(value.number());
     }
+
+    record ShareEvent(int pod, int pods, String starling, List<String> command) implements JsonEvent {}
+
+    record OutcomeEvent(List<String> of, long seed, Map<String, String> values) implements JsonEvent {}
 }

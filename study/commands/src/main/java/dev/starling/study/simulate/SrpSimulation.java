@@ -6,7 +6,6 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.SrpExperiment;
@@ -178,16 +177,16 @@ final class SrpSimulation extends Simulation {
     }
 
     private static void printRun(Console console, SrpExperiment.Run run) {
-        Supplier<JsonEvent> line = () -> JsonLine.event("run")
-                .with("seed", run.seed())
-                .with("coverageAt2500ms", run.coverageAt2500ms())
-                .with("coverage", run.coverage())
-                .with("lastDeliveryMs", run.lastDeliveryMs())
-                .with("datagramsPerNodePerMessage", run.datagramsPerNodePerMessage())
-                .with("idleDatagramsPerNodePerSec", run.idleDatagramsPerNodePerSec())
-                .with("events", run.events())
-                .with("traceHash", run.traceHash())
-                .with("cpuSeconds", run.cpuSeconds());
+        Supplier<JsonEvent> line = () -> new RunEvent(
+                run.seed(),
+                run.coverageAt2500ms(),
+                run.coverage(),
+                run.lastDeliveryMs(),
+                run.datagramsPerNodePerMessage(),
+                run.idleDatagramsPerNodePerSec(),
+                run.events(),
+                run.traceHash(),
+                run.cpuSeconds());
         console.result(
                 line,
                 () -> String.format(
@@ -213,15 +212,15 @@ final class SrpSimulation extends Simulation {
                 .mapToDouble(SrpExperiment.Run::lastDeliveryMs)
                 .max()
                 .orElse(Double.NaN);
-        Supplier<JsonEvent> line = () -> JsonLine.event("summary")
-                .with("runs", runs.size())
-                .with("coverageAt2500ms", early)
-                .with("coverage", late)
-                .with("coverageMin", worst)
-                .with("lastDeliveryMsMax", last)
-                .with("datagramsPerNodePerMessage", mean(runs, SrpExperiment.Run::datagramsPerNodePerMessage))
-                .with("idleDatagramsPerNodePerSec", mean(runs, SrpExperiment.Run::idleDatagramsPerNodePerSec))
-                .with("cpuSeconds", mean(runs, SrpExperiment.Run::cpuSeconds));
+        Supplier<JsonEvent> line = () -> new SummaryEvent(
+                runs.size(),
+                early,
+                late,
+                worst,
+                last,
+                mean(runs, SrpExperiment.Run::datagramsPerNodePerMessage),
+                mean(runs, SrpExperiment.Run::idleDatagramsPerNodePerSec),
+                mean(runs, SrpExperiment.Run::cpuSeconds));
         printUnlessRedundant(
                 console,
                 line,
@@ -234,4 +233,27 @@ final class SrpSimulation extends Simulation {
                         100 * worst,
                         last));
     }
+
+    record RunEvent(
+            long seed,
+            double coverageAt2500ms,
+            double coverage,
+            double lastDeliveryMs,
+            double datagramsPerNodePerMessage,
+            double idleDatagramsPerNodePerSec,
+            long events,
+            String traceHash,
+            double cpuSeconds)
+            implements JsonEvent {}
+
+    record SummaryEvent(
+            int runs,
+            double coverageAt2500ms,
+            double coverage,
+            double coverageMin,
+            double lastDeliveryMsMax,
+            double datagramsPerNodePerMessage,
+            double idleDatagramsPerNodePerSec,
+            double cpuSeconds)
+            implements JsonEvent {}
 }

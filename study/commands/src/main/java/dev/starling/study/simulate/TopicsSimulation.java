@@ -3,7 +3,7 @@ package dev.starling.study.simulate;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.FractionConverter;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.lab.topics.TopicsExperiment;
@@ -101,8 +101,17 @@ final class TopicsSimulation extends Simulation {
             cpuSum += cpuSeconds;
             runs.add(run);
             console.result(
-                    () -> fields(JsonLine.event("run").with("seed", run.seed()), run)
-                            .with("cpuSeconds", cpuSeconds),
+                    () -> new RunEvent(
+                            run.seed(),
+                            run.delivered(),
+                            run.medianMs(),
+                            run.p99Ms(),
+                            run.maxMs(),
+                            run.sent(),
+                            run.sentBytes(),
+                            run.duplicates(),
+                            run.virtualSeconds(),
+                            cpuSeconds),
                     () -> String.format(
                             Locale.ROOT,
                             "seed %d: %.2f %% delivered, median %.0f ms, 99 %% within %.0f ms, all within %.0f ms;"
@@ -123,10 +132,7 @@ final class TopicsSimulation extends Simulation {
         double cpu = cpuSum / count;
         printUnlessRedundant(
                 console,
-                () -> JsonLine.event("summary")
-                        .with("runs", runs.size())
-                        .with("deliveredMin", least)
-                        .with("cpuSeconds", cpu),
+                () -> new SummaryEvent(runs.size(), least, cpu),
                 () -> String.format(
                         Locale.ROOT,
                         "%s: at least %.2f %% delivered, mean %.2f s CPU",
@@ -136,14 +142,18 @@ final class TopicsSimulation extends Simulation {
         return true;
     }
 
-    private static JsonLine fields(JsonLine line, TopicsExperiment.Run run) {
-        return line.with("delivered", run.delivered())
-                .with("medianMs", run.medianMs())
-                .with("p99Ms", run.p99Ms())
-                .with("maxMs", run.maxMs())
-                .with("sent", run.sent())
-                .with("sentBytes", run.sentBytes())
-                .with("duplicates", run.duplicates())
-                .with("virtualSeconds", run.virtualSeconds());
-    }
+    record SummaryEvent(int runs, double deliveredMin, double cpuSeconds) implements JsonEvent {}
+
+    record RunEvent(
+            long seed,
+            double delivered,
+            double medianMs,
+            double p99Ms,
+            double maxMs,
+            long sent,
+            long sentBytes,
+            long duplicates,
+            double virtualSeconds,
+            double cpuSeconds)
+            implements JsonEvent {}
 }
