@@ -1,6 +1,6 @@
 package dev.starling.study.testbed;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.peer.World;
 import dev.starling.testbed.overlay.OverlayKind;
 import dev.starling.testbed.overlay.OverlayRound;
@@ -10,6 +10,7 @@ import dev.starling.testbed.overlay.OverlaySummary.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Formats the rounds and the summary of an overlay run as text and as JSON. */
 final class OverlayFormatter {
@@ -76,63 +77,44 @@ final class OverlayFormatter {
         return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%.1f", value);
     }
 
-    static JsonLine json(OverlayRound round) {
-        return JsonLine.event("round")
-                .with("round", round.number())
-                .with("endedMs", rounded(round.endedMs()))
-                .with("happened", round.event())
-                .with("alive", round.alive())
-                .with("wanted", round.wanted())
-                .with("possible", round.possible())
-                .with("reached", round.reached())
-                .with("share", rounded(round.share()))
-                .with("messages", round.messages())
-                .with("duplicates", round.duplicates())
-                .with("bytes", round.bytes())
-                .with("hopsMax", round.hopsMax())
-                .with("latencyMsP50", rounded(round.latencyMsP50()))
-                .with("latencyMsMax", rounded(round.latencyMsMax()))
-                .with("linksMean", rounded(round.linksMean()))
-                .within(
-                        "transfers",
-                        transfers -> transfers
-                                .with("underWay", round.transfersUnderWay())
-                                .with("done", round.transfersDone())
-                                .with("failed", round.transfersFailed()));
+    static JsonEvent json(OverlayRound round) {
+        return new RoundEvent(
+                round.number(),
+                rounded(round.endedMs()),
+                round.event(),
+                round.alive(),
+                round.wanted(),
+                round.possible(),
+                round.reached(),
+                rounded(round.share()),
+                round.messages(),
+                round.duplicates(),
+                round.bytes(),
+                round.hopsMax(),
+                rounded(round.latencyMsP50()),
+                rounded(round.latencyMsMax()),
+                rounded(round.linksMean()),
+                new Transfers(Optional.of(round.transfersUnderWay()), round.transfersDone(), round.transfersFailed()));
     }
 
-    static JsonLine json(OverlaySummary summary, List<String> problems) {
-        JsonLine line = JsonLine.event("summary")
-                .with("world", summary.world())
-                .with("overlay", summary.overlay().toString())
-                .with("peers", summary.peers())
-                .with("alive", summary.alive())
-                .with("rounds", summary.rounds().size())
-                .with("shareMean", rounded(shareMean(summary)))
-                .with(
-                        "messages",
-                        summary.rounds().stream()
-                                .mapToLong(OverlayRound::messages)
-                                .sum())
-                .with(
-                        "bytes",
-                        summary.rounds().stream().mapToLong(OverlayRound::bytes).sum())
-                .within(
-                        "transfers",
-                        transfers -> transfers
-                                .with("done", summary.transfersDone())
-                                .with("failed", summary.transfersFailed()));
-        if (!summary.losses().isEmpty()) {
-            Loss loss = summary.losses().getLast();
-            line.within(
-                    "lost",
-                    lost -> lost.with("killed", loss.what())
-                            .with("round", loss.round())
-                            .with("before", rounded(loss.before()))
-                            .with("after", rounded(loss.after()))
-                            .with("healedRounds", loss.healed()));
-        }
-        return line.with("problems", problems).with("ok", summary.ok());
+    static JsonEvent json(OverlaySummary summary, List<String> problems) {
+        Optional<LossFields> lost = summary.losses().reversed().stream()
+                .findFirst()
+                .map(loss -> new LossFields(
+                        loss.what(), loss.round(), rounded(loss.before()), rounded(loss.after()), loss.healed()));
+        return new SummaryEvent(
+                summary.world(),
+                summary.overlay().toString(),
+                summary.peers(),
+                summary.alive(),
+                summary.rounds().size(),
+                rounded(shareMean(summary)),
+                summary.rounds().stream().mapToLong(OverlayRound::messages).sum(),
+                summary.rounds().stream().mapToLong(OverlayRound::bytes).sum(),
+                new Transfers(Optional.empty(), summary.transfersDone(), summary.transfersFailed()),
+                lost,
+                problems,
+                summary.ok());
     }
 
     static String text(OverlaySummary summary) {
@@ -176,4 +158,42 @@ final class OverlayFormatter {
     private static double rounded(double value) {
         return Double.isNaN(value) ? value : Math.round(value * 1000) / 1000.0;
     }
+
+    record RoundEvent(
+            int round,
+            double endedMs,
+            String happened,
+            int alive,
+            int wanted,
+            int possible,
+            int reached,
+            double share,
+            long messages,
+            long duplicates,
+            long bytes,
+            int hopsMax,
+            double latencyMsP50,
+            double latencyMsMax,
+            double linksMean,
+            Transfers transfers)
+            implements JsonEvent {}
+
+    record SummaryEvent(
+            String world,
+            String overlay,
+            int peers,
+            int alive,
+            int rounds,
+            double shareMean,
+            long messages,
+            long bytes,
+            Transfers transfers,
+            Optional<LossFields> lost,
+            List<String> problems,
+            boolean ok)
+            implements JsonEvent {}
+
+    record Transfers(Optional<Integer> underWay, int done, int failed) {}
+
+    record LossFields(String killed, int round, double before, double after, int healedRounds) {}
 }

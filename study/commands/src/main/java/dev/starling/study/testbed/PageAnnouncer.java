@@ -1,7 +1,7 @@
 package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.internal.host.platform.Platform;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class PageAnnouncer {
     void served(String url, Supplier<String> launchUrl) {
         page = new Page(url, launchUrl);
         if (console.json()) {
-            console.out().lineNow(JsonLine.event("page").with("url", url).end());
+            console.out().lineNow(new PageEvent(url));
         }
     }
 
@@ -79,4 +79,6 @@ final class PageAnnouncer {
             }
         });
     }
+
+    record PageEvent(String url) implements JsonEvent {}
 }

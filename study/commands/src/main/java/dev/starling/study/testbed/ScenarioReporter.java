@@ -3,7 +3,7 @@ package dev.starling.study.testbed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -11,7 +11,6 @@ import dev.starling.testbed.check.Verdict;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Prints the progress and results of any scenario or replay, and handles the signals that end it. */
 final class ScenarioReporter implements AutoCloseable {
@@ -68,17 +67,14 @@ final class ScenarioReporter implements AutoCloseable {
     /**
      * Prints one line for each check, and the summary.
      *
-     * @param fields adds this kind of scenario's fields to the JSON summary
+     * @param fields this kind of scenario's keys in the JSON summary
      * @param after the text to append to the summary
      * @return the exit code
      */
-    int end(Outcome ending, UnaryOperator<JsonLine> fields, String after) {
+    int end(Outcome ending, Record fields, String after) {
         int width = ending.verdicts.keySet().stream().mapToInt(String::length).reduce(36, Math::max);
         ending.verdicts.forEach((name, verdict) -> result(
-                () -> JsonLine.event("check")
-                        .with("name", name)
-                        .with("held", verdict.held())
-                        .with("detail", verdict.detail()),
+                () -> new CheckEvent(name, verdict.held(), verdict.detail()),
                 () -> String.format(
                                 Locale.ROOT,
                                 "%-10s  %-" + width + "s %s",
@@ -87,12 +83,7 @@ final class ScenarioReporter implements AutoCloseable {
                                 verdict.detail())
                         .stripTrailing()));
         result(
-                () -> fields.apply(JsonLine.event("summary")
-                        .with("scenario", ending.name)
-                        .with("world", ending.world)
-                        .with("seed", ending.seed)
-                        .with("held", ending.held)
-                        .with("started", ending.started)),
+                () -> new SummaryEvent(ending.name, ending.world, ending.seed, ending.held, ending.started, fields),
                 () -> ending.name + ", " + ending.world + " world: " + verdict(ending, after));
         return ending.held ? ExitCode.DONE : ExitCode.FAILED;
     }
@@ -115,4 +106,14 @@ final class ScenarioReporter implements AutoCloseable {
     public void close() {
         progress.clear();
     }
+
+    record CheckEvent(String name, boolean held, String detail) implements JsonEvent {}
+
+    record SummaryEvent(
+            String scenario,
+            String world,
+            long seed,
+            boolean held,
+            boolean started,
+            @Inline Record fields) implements JsonEvent {}
 }

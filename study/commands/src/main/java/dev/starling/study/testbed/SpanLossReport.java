@@ -1,7 +1,7 @@
 package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.FailedEvent;
 import dev.starling.testbed.JobTraces;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +39,7 @@ final class SpanLossReport implements AutoCloseable {
         List<String> losses = end();
         losses.forEach(console::note);
         if (console.json() && !losses.isEmpty()) {
-            console.out()
-                    .lineNow(JsonLine.event("failed")
-                            .with("error", String.join("; ", losses))
-                            .end());
+            console.out().lineNow(new FailedEvent(String.join("; ", losses)));
         }
         return losses.isEmpty();
     }

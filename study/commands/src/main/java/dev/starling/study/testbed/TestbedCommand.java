@@ -6,7 +6,6 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -310,11 +309,7 @@ public final class TestbedCommand extends CliCommand {
                 PeerTable.print(console, job.table(), shell().outIsTerminal());
             }
         } else if (!once) {
-            console.out()
-                    .lineNow(JsonLine.event("published")
-                            .with("from", 0)
-                            .with("received", received)
-                            .end());
+            console.out().lineNow(new PublishedEvent(0, received));
         }
     }
 
@@ -345,12 +340,8 @@ public final class TestbedCommand extends CliCommand {
     private static void print(Console console, boolean started, World world, Recording file) {
         if (console.json()) {
             console.out()
-                    .lineNow(JsonLine.event("started")
-                            .with("world", world.name())
-                            .with("peers", file.peers())
-                            .with("topology", file.topology().toString())
-                            .with("linked", started)
-                            .end());
+                    .lineNow(new StartedEvent(
+                            world.name(), file.peers(), file.topology().toString(), started));
         }
     }
 
@@ -359,24 +350,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private static void summary(Console console, MainJob.Summary summary, List<String> problems, boolean ok) {
-        Supplier<JsonEvent> line = () -> TestbedSummaryFormatter.snapshot(
-                        JsonLine.event("summary")
-                                .with("world", summary.world())
-                                .with("transport", summary.transport())
-                                .with("peers", summary.peers())
-                                .with("links", summary.links())
-                                .with("linksMissing", summary.linksMissing())
-                                .within(
-                                        "pings",
-                                        pings -> pings.with("sent", summary.pingsSent())
-                                                .with("answered", summary.pingsAnswered())
-                                                .with("rttMsP50", Math.round(summary.rttMsP50() * 1000) / 1000.0))
-                                .with("published", summary.published())
-                                .with("delivered", summary.delivered()),
-                        summary.snapshot())
-                .within("traces", traces -> TestbedSummaryFormatter.traces(traces, summary.traces()))
-                .with("problems", problems)
-                .with("ok", ok);
+
         TextStyle paint = console.paint();
         Supplier<String> text = () -> String.format(
                 Locale.ROOT,
@@ -393,6 +367,10 @@ public final class TestbedCommand extends CliCommand {
                 summary.delivered(),
                 TestbedSummaryFormatter.inShort(summary.snapshot()),
                 TestbedSummaryFormatter.verdict(paint, problems));
-        console.result(line, text);
+        console.result(() -> TestbedSummaryFormatter.json(summary, problems, ok), text);
     }
+
+    record PublishedEvent(int from, int received) implements JsonEvent {}
+
+    record StartedEvent(String world, int peers, String topology, boolean linked) implements JsonEvent {}
 }

@@ -2,7 +2,7 @@ package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -12,7 +12,9 @@ import dev.starling.testbed.Topology;
 import dev.starling.testbed.compare.WorldComparison;
 import dev.starling.testbed.compare.WorldRun;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
 
@@ -49,12 +51,12 @@ final class TestbedComparison {
 
     private void print(String world, WorldRun run) {
         console.result(
-                () -> JsonLine.event("run")
-                        .with("world", world)
-                        .with("published", run.published())
-                        .with("delivered", run.deliveries())
-                        .with("delayMsMean", ms(run.meanNs()))
-                        .within("delayMs", delays -> each(delays, percentile -> ms(run.delayNs(percentile / 100.0)))),
+                () -> new RunEvent(
+                        world,
+                        run.published(),
+                        run.deliveries(),
+                        ms(run.meanNs()),
+                        each(percentile -> ms(run.delayNs(percentile / 100.0)))),
                 () -> String.format(
                         Locale.ROOT,
                         "%-9s  %d published, %d delivered; ms from publication to delivery: mean %6.1f%s",
@@ -70,9 +72,11 @@ final class TestbedComparison {
         return Math.round(ns / 1e3) / 1e3;
     }
 
-    private static JsonLine each(JsonLine line, IntToDoubleFunction value) {
-        WorldComparison.PERCENTILES.forEach(percentile -> line.with("p" + percentile, value.applyAsDouble(percentile)));
-        return line;
+    private static Map<String, Double> each(IntToDoubleFunction value) {
+        Map<String, Double> values = new LinkedHashMap<>();
+        WorldComparison.PERCENTILES.forEach(
+                percentile -> values.put("p" + percentile, value.applyAsDouble(percentile)));
+        return values;
     }
 
     private static String listed(IntFunction<String> value) {
@@ -84,14 +88,14 @@ final class TestbedComparison {
 
     private void print(WorldComparison comparison) {
         console.result(
-                () -> JsonLine.event("summary")
-                        .with("equalDeliveries", comparison.equalDeliveries())
-                        .with("addedMsP50", comparison.addedMsP50())
-                        .with("addedMsP90", comparison.addedMsP90())
-                        .within("ratio", ratios -> each(ratios, comparison::ratio))
-                        .with("farthestOff", comparison.farthestOff())
-                        .with("tolerance", WorldComparison.TOLERANCE)
-                        .with("holds", comparison.holds()),
+                () -> new SummaryEvent(
+                        comparison.equalDeliveries(),
+                        comparison.addedMsP50(),
+                        comparison.addedMsP90(),
+                        each(comparison::ratio),
+                        comparison.farthestOff(),
+                        WorldComparison.TOLERANCE,
+                        comparison.holds()),
                 () -> String.format(
                         Locale.ROOT,
                         "simulated/real%s\nDelay added by this machine to a message between two peers: median %.2f ms, p90 %.2f ms.\n"
@@ -105,4 +109,17 @@ final class TestbedComparison {
                         comparison.equalDeliveries() ? "are equal" : "differ",
                         comparison.farthestOff() * 100));
     }
+
+    record RunEvent(String world, int published, long delivered, double delayMsMean, Map<String, Double> delayMs)
+            implements JsonEvent {}
+
+    record SummaryEvent(
+            boolean equalDeliveries,
+            double addedMsP50,
+            double addedMsP90,
+            Map<String, Double> ratio,
+            double farthestOff,
+            double tolerance,
+            boolean holds)
+            implements JsonEvent {}
 }

@@ -1,7 +1,8 @@
 package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -14,6 +15,7 @@ import dev.starling.testbed.live.ControlText;
 import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.live.Overview;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -136,27 +138,26 @@ final class TestbedConsole {
         } else if (line.equals("ping")) {
             printSummary(testbed().fresh().join().summary());
         } else {
-            console.result(() -> line(answer), answer::text);
+            console.result(
+                    () -> new AnswerEvent(answer.event(), convert(answer.fields(), TestbedConsole::jsonValue)),
+                    answer::text);
         }
     }
 
-    private static JsonLine line(ControlAnswer answer) {
-        JsonLine json = JsonLine.event(answer.event());
-        for (Map.Entry<String, Object> field : answer.fields().entrySet()) {
-            switch (field.getValue()) {
-                case Integer number -> json.with(field.getKey(), number);
-                case Double number -> json.with(field.getKey(), number);
-                case Long number -> json.with(field.getKey(), number);
-                case List<?> all ->
-                    json.with(field.getKey(), all.stream().map(String::valueOf).toList());
-                case Map<?, ?> all ->
-                    json.within(
-                            field.getKey(),
-                            inner -> all.forEach((key, value) -> inner.with(key.toString(), String.valueOf(value))));
-                case Boolean truth -> json.with(field.getKey(), truth);
-                default -> json.with(field.getKey(), field.getValue().toString());
-            }
-        }
-        return json;
+    private static Object jsonValue(Object field) {
+        return switch (field) {
+            case Integer _, Long _, Double _, Boolean _ -> field;
+            case List<?> all -> all.stream().map(String::valueOf).toList();
+            case Map<?, ?> all -> convert(all, String::valueOf);
+            default -> field.toString();
+        };
     }
+
+    private static Map<String, Object> convert(Map<?, ?> fields, Function<Object, Object> conversion) {
+        Map<String, Object> converted = new LinkedHashMap<>();
+        fields.forEach((name, value) -> converted.put(name.toString(), conversion.apply(value)));
+        return converted;
+    }
+
+    record AnswerEvent(String event, @Inline Map<String, Object> fields) implements JsonEvent {}
 }

@@ -2,7 +2,7 @@ package dev.starling.study.testbed;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -99,12 +99,12 @@ final class TestbedOverlay {
                     + settings.patience().toSeconds() + " s; continuing with the other peers");
         }
         console.result(
-                () -> JsonLine.event("started")
-                        .with("world", world.name())
-                        .with("overlay", settings.kind().toString())
-                        .with("peers", settings.peers())
-                        .with("linked", started)
-                        .with("afterMs", rounded(world.elapsed().toNanos() / 1e6)),
+                () -> new StartedEvent(
+                        world.name(),
+                        settings.kind().toString(),
+                        settings.peers(),
+                        started,
+                        rounded(world.elapsed().toNanos() / 1e6)),
                 () -> OverlayFormatter.started(settings, world)
                         + "\n"
                         + console.paint().strong(OverlayFormatter.head(settings.kind())));
@@ -189,7 +189,7 @@ final class TestbedOverlay {
                     OverlayControl.Hostile _,
                     OverlayControl.Become _ -> {
                 String what = job.obey(control);
-                console.result(() -> JsonLine.event("happened").with("what", what), () -> what);
+                console.result(() -> new HappenedEvent(what), () -> what);
                 yield what;
             }
         };
@@ -197,12 +197,12 @@ final class TestbedOverlay {
 
     private String kill(OverlayJob job, Victims victims) {
         String what = job.kill(victims);
-        console.result(() -> JsonLine.event("killed").with("what", what), () -> "killed " + what);
+        console.result(() -> new KilledEvent(what), () -> "killed " + what);
         return "killed " + what;
     }
 
     private String joined(int number) {
-        console.result(() -> JsonLine.event("joined").with("peer", number), () -> "peer " + number + " joins");
+        console.result(() -> new JoinedEvent(number), () -> "peer " + number + " joins");
         return "peer " + number + " joins";
     }
 
@@ -217,4 +217,12 @@ final class TestbedOverlay {
     private static double rounded(double ms) {
         return Math.round(ms * 1000) / 1000.0;
     }
+
+    record StartedEvent(String world, String overlay, int peers, boolean linked, double afterMs) implements JsonEvent {}
+
+    record HappenedEvent(String what) implements JsonEvent {}
+
+    record KilledEvent(String what) implements JsonEvent {}
+
+    record JoinedEvent(int peer) implements JsonEvent {}
 }

@@ -3,7 +3,9 @@ package dev.starling.study.testbed;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
+import dev.starling.cli.frame.JsonEvent.Inline;
+import dev.starling.cli.frame.JsonEvent.Name;
 import dev.starling.cli.frame.Shell;
 import dev.starling.internal.core.text.Texts;
 import dev.starling.internal.store.disk.FileProblems;
@@ -94,14 +96,8 @@ final class TestbedScenarios {
         void print(Console console, String key, String speaks) {
             String world = simulated ? "simulated" : "any";
             console.result(
-                    () -> JsonLine.event("scenario")
-                            .with("name", name)
-                            .with("title", ScenarioLibrary.title(name))
-                            .with("about", about)
-                            .with("world", world)
-                            .with(key, speaks)
-                            .with("peers", peers)
-                            .with("checks", checks),
+                    () -> new ScenarioEvent(
+                            name, ScenarioLibrary.title(name), about, world, Map.of(key, speaks), peers, checks),
                     () -> String.format(
                             Locale.ROOT, "%-19s %-9s %-9s %3d peers  %s", name, world, speaks, peers, about));
         }
@@ -164,14 +160,15 @@ final class TestbedScenarios {
                             result.held(),
                             result.started(),
                             result.verdicts()),
-                    json -> json.with("steps", result.steps().size())
-                            .with("checks", result.verdicts().size())
-                            .with("peers", summary.peers())
-                            .with("links", summary.links())
-                            .with("published", summary.published())
-                            .with("delivered", summary.delivered())
-                            .with("lastedMs", result.lasted().toMillis())
-                            .with("traceHash", result.traceHash()),
+                    new RunFields(
+                            result.steps().size(),
+                            result.verdicts().size(),
+                            summary.peers(),
+                            summary.links(),
+                            summary.published(),
+                            summary.delivered(),
+                            result.lasted().toMillis(),
+                            result.traceHash()),
                     String.format(Locale.ROOT, " after %.1f s", result.lasted().toMillis() / 1000.0));
         }
     }
@@ -180,7 +177,7 @@ final class TestbedScenarios {
         try (ScenarioReporter reporter = new ScenarioReporter(shell, console);
                 World world = simulated || scenario.simulated() ? MainJob.simulatedWorld(scenario.seed()) : sockets()) {
             if (!console.json()) {
-                reporter.result(() -> JsonLine.event("head"), () -> OverlayFormatter.head(scenario.overlay()));
+                console.out().lineNow(OverlayFormatter.head(scenario.overlay()));
             }
             OverlayScenarioRun.Result result = OverlayScenarioRun.run(
                     scenario, world, reporter.watched(), reporter::check, new Rounds(reporter, scenario));
@@ -192,8 +189,7 @@ final class TestbedScenarios {
                             result.held(),
                             result.started(),
                             result.verdicts()),
-                    json -> json.with("rounds", result.rounds().size())
-                            .with("checks", result.verdicts().size()),
+                    new OverlayFields(result.rounds().size(), result.verdicts().size()),
                     "");
         }
     }
@@ -208,7 +204,7 @@ final class TestbedScenarios {
             boolean held = verdicts.values().stream().allMatch(Verdict::held);
             return reporter.end(
                     new Outcome(scenario.name(), "simulated", scenario.seed(), held, /* started= */ true, verdicts),
-                    json -> json.with("steps", verdicts.size()).with("checks", verdicts.size()),
+                    new DemoFields(verdicts.size(), verdicts.size()),
                     "");
         }
     }
@@ -223,30 +219,27 @@ final class TestbedScenarios {
             console.out().line("");
         }
         reporter.result(
-                () -> JsonLine.event("step")
-                        .with("do", step.line())
-                        .with("answer", step.answer().text())
-                        .within(
-                                "fields",
-                                fields -> withAll(fields, step.answer().fields()))
-                        .with("met", verdict.held())
-                        .with("unmet", verdict.held() ? "" : verdict.detail())
-                        .with("say", step.say())
-                        .with("see", step.see()),
+                () -> new DemoStepEvent(
+                        step.line(),
+                        step.answer().text(),
+                        jsonFields(step.answer().fields()),
+                        verdict.held(),
+                        verdict.held() ? "" : verdict.detail(),
+                        step.say(),
+                        step.see()),
                 () -> step.answer().text()
                         + (verdict.held() ? "" : console.paint().bad("  " + verdict.detail())));
         reporter.caption(step.see());
     }
 
-    private static JsonLine withAll(JsonLine json, Map<String, Object> fields) {
-        new TreeMap<>(fields).forEach((name, value) -> {
-            switch (value) {
-                case Boolean truth -> json.with(name, truth.booleanValue());
-                case Number number -> json.with(name, number.longValue());
-                default -> json.with(name, value.toString());
-            }
+    private static Map<String, Object> jsonFields(Map<String, Object> fields) {
+        Map<String, Object> sorted = new TreeMap<>(fields);
+        sorted.replaceAll((_, value) -> switch (value) {
+            case Boolean truth -> truth;
+            case Number number -> number.longValue();
+            default -> value.toString();
         });
-        return json;
+        return sorted;
     }
 
     private World sockets() {
@@ -268,13 +261,7 @@ final class TestbedScenarios {
         @Override
         public void happened(OverlayScenario.Event event, String what) {
             reporter.caption(event.say());
-            reporter.result(
-                    () -> JsonLine.event("happened")
-                            .with("do", event.line())
-                            .with("what", what)
-                            .with("say", event.say())
-                            .with("see", event.see()),
-                    () -> what);
+            reporter.result(() -> new HappenedEvent(event.line(), what, event.say(), event.see()), () -> what);
             seen = event.see();
         }
 
@@ -339,14 +326,14 @@ final class TestbedScenarios {
     private void print(ScenarioReporter reporter, ScenarioRun.Step step, Scenario.Event event) {
         reporter.caption(event.say());
         reporter.result(
-                () -> JsonLine.event("step")
-                        .with("atMs", step.at().toMillis())
-                        .with("do", step.command())
-                        .with("answer", step.answer().text())
-                        .with("met", step.met())
-                        .with("unmet", step.unmet())
-                        .with("say", event.say())
-                        .with("see", event.see()),
+                () -> new StepEvent(
+                        step.at().toMillis(),
+                        step.command(),
+                        step.answer().text(),
+                        step.met(),
+                        step.unmet(),
+                        event.say(),
+                        event.see()),
                 () -> String.format(
                         Locale.ROOT,
                         "%8.3f s  %-36s %s%s",
@@ -393,10 +380,7 @@ final class TestbedScenarios {
 
     private static void print(ScenarioReporter reporter, String line, ControlAnswer answer) {
         reporter.result(
-                () -> JsonLine.event("step")
-                        .with("do", line)
-                        .with("ok", answer.ok())
-                        .with("answer", answer.text()),
+                () -> new ReplayStepEvent(line, answer.ok(), answer.text()),
                 () -> String.format(Locale.ROOT, "%-36s %s", line, answer.text()));
     }
 
@@ -406,13 +390,13 @@ final class TestbedScenarios {
     private int print(ScenarioReporter reporter, Recording recording, Replay.Result result) {
         boolean comparable = recording.simulated() && !recording.traceHash().isEmpty();
         reporter.result(
-                () -> JsonLine.event("summary")
-                        .with("world", recording.simulated() ? "simulated" : "real")
-                        .with("exact", result.exact())
-                        .with("traceHash", result.traceHash())
-                        .with("lastedMs", result.lasted().toMillis())
-                        .with("peers", result.summary().peers())
-                        .with("delivered", result.summary().delivered()),
+                () -> new SummaryEvent(
+                        recording.simulated() ? "simulated" : "real",
+                        result.exact(),
+                        result.traceHash(),
+                        result.lasted().toMillis(),
+                        result.summary().peers(),
+                        result.summary().delivered()),
                 () -> comparable
                         ? result.exact()
                                 ? console.paint().good("exactly the same") + ": " + result.traceHash()
@@ -426,4 +410,51 @@ final class TestbedScenarios {
                                         : "runs on real sockets are not deterministic"));
         return !comparable || result.exact() ? ExitCode.DONE : ExitCode.FAILED;
     }
+
+    record HappenedEvent(@Name("do") String command, String what, String say, String see) implements JsonEvent {}
+
+    record SummaryEvent(String world, boolean exact, String traceHash, long lastedMs, int peers, int delivered)
+            implements JsonEvent {}
+
+    record ScenarioEvent(
+            String name,
+            String title,
+            String about,
+            String world,
+            @Inline Map<String, String> protocol,
+            int peers,
+            Collection<String> checks)
+            implements JsonEvent {}
+
+    record StepEvent(
+            long atMs, @Name("do") String command, String answer, boolean met, String unmet, String say, String see)
+            implements JsonEvent {}
+
+    @Name("step")
+    record DemoStepEvent(
+            @Name("do") String command,
+            String answer,
+            Map<String, Object> fields,
+            boolean met,
+            String unmet,
+            String say,
+            String see)
+            implements JsonEvent {}
+
+    @Name("step")
+    record ReplayStepEvent(@Name("do") String command, boolean ok, String answer) implements JsonEvent {}
+
+    record RunFields(
+            int steps,
+            int checks,
+            int peers,
+            int links,
+            int published,
+            int delivered,
+            long lastedMs,
+            String traceHash) {}
+
+    record OverlayFields(int rounds, int checks) {}
+
+    record DemoFields(int steps, int checks) {}
 }

@@ -1,28 +1,36 @@
 package dev.starling.study.testbed;
 
-import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.testbed.MainJob;
 import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.trace.TraceStore;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the testbed's snapshot and trace statistics. */
 final class TestbedSummaryFormatter {
     private TestbedSummaryFormatter() {}
 
-    /** Adds the snapshot to the summary, or null if none was taken. */
-    static JsonLine snapshot(JsonLine summary, Optional<SnapshotResult> taken) {
-        return taken.map(result -> summary.within("snapshot", line -> fields(line, result)))
-                .orElseGet(() -> summary.withNull("snapshot"));
-    }
-
-    /** Adds the trace statistics to the summary. */
-    static void traces(JsonLine traces, TraceStore.Statistics statistics) {
-        traces.with("spans", statistics.spans())
-                .with("peersInLargestTrace", statistics.peersInLargestTrace())
-                .with("hopsP50Ms", Math.round(statistics.hopsP50Ms() * 1000) / 1000.0);
+    static JsonEvent json(MainJob.Summary summary, List<String> problems, boolean ok) {
+        TraceStore.Statistics traces = summary.traces();
+        return new SummaryEvent(
+                summary.world(),
+                summary.transport(),
+                summary.peers(),
+                summary.links(),
+                summary.linksMissing(),
+                new PingFields(
+                        summary.pingsSent(), summary.pingsAnswered(), Math.round(summary.rttMsP50() * 1000) / 1000.0),
+                summary.published(),
+                summary.delivered(),
+                summary.snapshot().map(TestbedSummaryFormatter::fields).orElse(null),
+                new TraceFields(
+                        traces.spans(), traces.peersInLargestTrace(), Math.round(traces.hopsP50Ms() * 1000) / 1000.0),
+                problems,
+                ok);
     }
 
     /** Returns the snapshot's part of the summary text. */
@@ -43,11 +51,33 @@ final class TestbedSummaryFormatter {
         return problems.isEmpty() ? paint.good("ok") : paint.bad("not ok") + ": " + String.join("; ", problems);
     }
 
-    private static void fields(JsonLine line, SnapshotResult result) {
-        line.with("consistent", result.consistent())
-                .with("conserved", result.conserved())
-                .with("processes", result.report().processes().size())
-                .with("channels", result.report().channels())
-                .with("inFlight", result.report().inFlight());
+    private static SnapshotFields fields(SnapshotResult result) {
+        return new SnapshotFields(
+                result.consistent(),
+                result.conserved(),
+                result.report().processes().size(),
+                result.report().channels(),
+                result.report().inFlight());
     }
+
+    record SummaryEvent(
+            String world,
+            String transport,
+            int peers,
+            int links,
+            int linksMissing,
+            PingFields pings,
+            int published,
+            int delivered,
+            @Nullable SnapshotFields snapshot,
+            TraceFields traces,
+            List<String> problems,
+            boolean ok)
+            implements JsonEvent {}
+
+    record PingFields(int sent, int answered, double rttMsP50) {}
+
+    record SnapshotFields(boolean consistent, boolean conserved, int processes, long channels, long inFlight) {}
+
+    record TraceFields(int spans, int peersInLargestTrace, double hopsP50Ms) {}
 }
