@@ -170,7 +170,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
      * Lets {@code starling status} describe one of this process's hosts, until the result is closed.
      *
      * @param name the value of the field {@code command}
-     * @param details adds the contacts, the tunnels and the problems
+     * @param details returns a record with the contacts, the tunnels and the problems
      */
     public Registration showStatus(String name, ListeningHost host, Supplier<Record> details) {
         PeerStatusLine peer = new PeerStatusLine(name, host.world(), host.peer());

@@ -3,6 +3,7 @@ package dev.starling.study.testbed;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.VisibleEscapes;
 import dev.starling.testbed.web.Remote;
@@ -54,13 +55,7 @@ final class TestbedRemote {
             throw new CommandFailed(answer.path("text").asString("the testbed refused the request"));
         }
         JsonNode fields = answer.path("fields");
-        if (console.json()) {
-            ObjectNode line = JSON.createObjectNode().put("event", "snapshot");
-            fields.properties().forEach(field -> line.set(field.getKey(), field.getValue()));
-            console.out().lineNow(VisibleEscapes.in(line.toString()));
-        } else {
-            console.out().lineNow(TerminalText.inline(answer.path("text").asString("")));
-        }
+        print("snapshot", fields, answer.path("text").asString(""));
         boolean right = fields.path("consistent").asBoolean(false)
                 && fields.path("conserved").asBoolean(false)
                 && fields.path("processes").asInt(0) == fields.path("peers").asInt(-1);
@@ -71,24 +66,23 @@ final class TestbedRemote {
     int traces() {
         JsonNode all = ask(remote::traces);
         for (JsonNode row : all.path("traces")) {
-            ObjectNode trace = JSON.createObjectNode();
-            trace.set("id", row.path(0));
-            trace.set("name", row.path(1));
-            trace.set("startNs", row.path(2));
-            trace.set("durationNs", row.path(3));
-            trace.set("spans", row.path(4));
-            trace.set("peers", row.path(5));
-            print(
-                    "trace",
-                    trace,
-                    String.format(
+            TraceEvent trace = new TraceEvent(
+                    row.path(0).asString(""),
+                    row.path(1).asString(""),
+                    row.path(2).asLong(0),
+                    row.path(3).asLong(0),
+                    row.path(4).asInt(0),
+                    row.path(5).asInt(0));
+            console.result(
+                    () -> trace,
+                    () -> TerminalText.inline(String.format(
                             Locale.ROOT,
                             "%s  %-20s %4d spans %4d peers  %10.3f ms",
-                            row.path(0).asString(""),
-                            row.path(6).asString(row.path(1).asString("")),
-                            row.path(4).asInt(0),
-                            row.path(5).asInt(0),
-                            row.path(3).asDouble(0) / 1e6));
+                            trace.id(),
+                            row.path(6).asString(trace.name()),
+                            trace.spans(),
+                            trace.peers(),
+                            trace.durationNs() / 1e6)));
         }
         return ExitCode.DONE;
     }
@@ -136,6 +130,7 @@ final class TestbedRemote {
         return "  ".repeat(Math.min(depth, INDENTS_MAX)) + (depth > INDENTS_MAX ? "[" + depth + " deep] " : "");
     }
 
+    /** Prints an object of the other process as an event, whatever keys it has. */
     private void print(String event, JsonNode node, String text) {
         if (console.json()) {
             ObjectNode line = JSON.createObjectNode().put("event", event);
@@ -166,4 +161,7 @@ final class TestbedRemote {
         }
         return node;
     }
+
+    record TraceEvent(String id, String name, long startNs, long durationNs, int spans, int peers)
+            implements JsonEvent {}
 }
