@@ -6,7 +6,6 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -145,9 +144,13 @@ public final class JsonWriter {
         if (name != null) {
             return name.value();
         }
-        return type.getSimpleName()
-                .replaceFirst("Event$", "")
-                .replaceAll("\\B[A-Z]", "-$0")
-                .toLowerCase(Locale.ROOT);
+        StringBuilder event = new StringBuilder();
+        for (char letter : type.getSimpleName().replace("Event", "").toCharArray()) {
+            if (Character.isUpperCase(letter) && !event.isEmpty()) {
+                event.append('-');
+            }
+            event.append(Character.toLowerCase(letter));
+        }
+        return event.toString();
     }
 }
