@@ -13,6 +13,7 @@ import dev.starling.internal.host.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.internal.host.libp2p.identify.IdentifyPushState;
 import dev.starling.internal.host.libp2p.identify.RemoteIdentifyState;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
+import dev.starling.internal.host.libp2p.stream.SendBuffer;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;
@@ -67,6 +68,8 @@ final class HostedConnection implements InternalConnection, TransportConnection.
     private final GracefulClose gracefulClose;
     /** The inputs that wait until the machine has finished the current one. */
     private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
+    /** The chunks that hold the data of the writes in {@link #later}. */
+    private final LazyQueue<SendBuffer.Chunk> laterChunks = new LazyQueue<>();
 
     private final AdmissionQueue admission = new AdmissionQueue();
     final ConnectionStreams streams;
@@ -200,9 +203,22 @@ final class HostedConnection implements InternalConnection, TransportConnection.
         } finally {
             handling = false;
         }
+        for (SendBuffer.Chunk chunk = laterChunks.poll(); chunk != null; chunk = laterChunks.poll()) {
+            chunk.release();
+        }
         gracefulClose.advance();
         deadlineTimer.update();
         flushSoon();
+    }
+
+    /** Feeds a write of the chunk, and releases the chunk when the transport has consumed it. */
+    void write(long stream, SendBuffer.Chunk chunk) {
+        feed(chunk.to(stream));
+        if (handling) {
+            laterChunks.add(chunk);
+        } else {
+            chunk.release();
+        }
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the count.

@@ -46,6 +46,9 @@ final class HostedStream implements ApplicationStream, StreamListener {
     private final SendBuffer out = new SendBuffer();
     private final OutgoingMessage outgoing = new OutgoingMessage();
     private final SendCredit credit;
+    /** The bytes at the end of {@link #out} that have no credit yet. Only {@link #writeRequest} writes such bytes. */
+    private int uncreditedBytes;
+
     private Duration timeout = FOREVER;
     /** The bytes received since the readers were last woken. */
     private int unsignalledBytes;
@@ -188,13 +191,16 @@ final class HostedStream implements ApplicationStream, StreamListener {
     @Override
     public void writable(int bytes) {
         boolean wake;
-        boolean admitted;
+        boolean unfinished;
         synchronized (lock) {
             credit.add(bytes);
             wake = credit.isAvailable(Integer.MAX_VALUE);
-            admitted = out.admitRequest(credit::take);
+            if (uncreditedBytes > 0) {
+                uncreditedBytes -= credit.take(uncreditedBytes);
+            }
+            unfinished = writeClosed && !finishSent;
         }
-        if (admitted) {
+        if (unfinished) {
             pumpSoon();
         }
         if (wake) {
@@ -216,7 +222,7 @@ final class HostedStream implements ApplicationStream, StreamListener {
     @Override
     public long waitingBytes() {
         synchronized (lock) {
-            return out.bytes();
+            return out.size();
         }
     }
 
@@ -284,6 +290,7 @@ final class HostedStream implements ApplicationStream, StreamListener {
             in.releaseMemory();
             credit.release();
             out.clear();
+            uncreditedBytes = 0;
             if (discard) {
                 discardUnread();
             }
@@ -307,16 +314,15 @@ final class HostedStream implements ApplicationStream, StreamListener {
             boolean finish;
             boolean stop;
             synchronized (lock) {
-                chunk = out.poll();
+                chunk = out.poll(out.size() - uncreditedBytes);
                 pumping.set(chunk != null);
-                finish = chunk == null && writeClosed && !out.hasRequest() && !finishSent && failure == null;
+                finish = chunk == null && bound && writeClosed && out.size() == 0 && !finishSent && failure == null;
                 finishSent |= finish;
                 stop = chunk == null && bound && readClosed && !stopSent && failure == null;
                 stopSent |= stop;
             }
             if (chunk != null) {
-                connection.feed(chunk.to(number));
-                SendBuffer.recycle(chunk);
+                connection.write(number, chunk);
                 continue;
             }
             if (finish) {
@@ -351,7 +357,8 @@ final class HostedStream implements ApplicationStream, StreamListener {
 
     /** Writes all that a new stream will send, before any other thread knows the stream. */
     void writeRequest(byte[] request) {
-        out.putRequest(request);
+        out.put(ByteBuffer.wrap(request));
+        uncreditedBytes = request.length;
         writtenBytes = request.length;
         writeClosed = true;
     }
@@ -476,7 +483,7 @@ final class HostedStream implements ApplicationStream, StreamListener {
                     bytes = credit.take(left);
                     writtenBytes += bytes;
                 }
-                put(from, at, bytes);
+                put(ByteBuffer.wrap(from, at, bytes));
             }
             at += bytes;
             outgoing.progressed();
@@ -484,24 +491,20 @@ final class HostedStream implements ApplicationStream, StreamListener {
     }
 
     /** Buffers data, copying large pieces outside the stream's lock. The writers' lock prevents interleaving. */
-    private void put(byte[] from, int offset, int length) {
-        int at = offset;
-        int end = offset + length;
-        while (at < end) {
-            if (end - at >= SendBuffer.WHOLE_BYTES) {
+    private void put(ByteBuffer data) {
+        while (data.hasRemaining()) {
+            if (data.remaining() >= SendBuffer.WHOLE_BYTES) {
                 synchronized (lock) {
-                    at += out.fill(from, at, end - at);
+                    out.fill(data);
                 }
             }
-            SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(from, at, end - at);
+            SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(data);
             synchronized (lock) {
                 checkWritable();
                 if (whole == null) {
-                    out.put(from, at, end - at);
-                    at = end;
+                    out.put(data);
                 } else {
                     out.add(whole);
-                    at += whole.length();
                 }
             }
             pumpSoon();

@@ -9,6 +9,8 @@ import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.stream.CarrierStream;
+import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
+import dev.starling.internal.host.libp2p.stream.SendBuffer;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.StreamUse;
@@ -27,11 +29,12 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     private final StreamUse.Result<R> result;
     private final LoopEnv<LayerOutput<R>> env;
     private final DeadlineTimer deadlineTimer;
-    /** The output that waits for credit. */
-    private final Deque<ByteBuffer> waiting = new ArrayDeque<>(1);
+    /** The machine's output that waits for credit. */
+    private final SendBuffer out = new SendBuffer();
+    /** The machine's input that has arrived while reading was suspended. */
+    private final ReceiveBuffer in = new ReceiveBuffer();
 
-    private int waitingBytes;
-    /** The data that the protocol wrote before the machine was ready, or while it was busy. */
+    /** The messages that the protocol wrote before the machine was ready, or while it was busy. A machine may frame each of them. */
     private final Deque<byte[]> pendingWrites = new ArrayDeque<>(0);
 
     private int pendingWriteBytes;
@@ -45,14 +48,8 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
      */
     private int handshakeBytes;
 
-    /** The data received while reading was suspended. The receive window bounds it. */
-    private final Deque<byte[]> unread = new ArrayDeque<>(0);
-
-    /** The machine's output for the protocol while reading was suspended. It is delivered first. */
+    /** The messages that the machine has emitted since reading was suspended. They are delivered first. */
     private final Deque<byte[]> pendingDeliveries = new ArrayDeque<>(0);
-
-    /** The bytes in {@link #unread}. */
-    private long unreadBytes;
 
     private final ByteBudget.Backlog backlog;
 
@@ -77,7 +74,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
                 .get(HeapBudgets.Use.BACKLOGS)
                 .backlog(() -> connection.loop().execute(this::evict));
         result = use.result();
-        env = new LoopEnv<>(connection.loop(), this::out);
+        env = new LoopEnv<>(connection.loop(), this::perform);
         deadlineTimer = new DeadlineTimer(connection.loop(), machine::deadlineNs, () -> feed(new LayerInput.Tick()));
     }
 
@@ -94,14 +91,19 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
             feed(new LayerInput.FromAbove(data));
             return;
         }
-        byte[] copy = new byte[data.remaining()];
-        data.get(copy);
+        byte[] copy = copyOf(data);
         pendingWriteBytes += copy.length;
         if (pendingWriteBytes > result.waitingBytesMax()) {
             reset("not-ready", "too much data was written before the protocol handshake finished");
         } else if (!over) {
             pendingWrites.add(copy);
         }
+    }
+
+    private static byte[] copyOf(ByteBuffer message) {
+        byte[] copy = new byte[message.remaining()];
+        message.get(copy);
+        return copy;
     }
 
     @Override
@@ -153,7 +155,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     }
 
     private void updateBacklog() {
-        backlog.update(unreadBytes + waitingBytes);
+        backlog.update((long) in.size() + out.size());
     }
 
     private void reset(String code, String reason) {
@@ -183,10 +185,10 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
                 result.received(ByteBuffer.wrap(next));
             }
         });
-        for (byte[] next = reading ? unread.poll() : null; next != null; next = reading ? unread.poll() : null) {
-            unreadBytes -= next.length;
+        while (reading && in.size() > 0) {
+            ReceiveBuffer.Piece next = in.takeFirst();
             updateBacklog();
-            take(ByteBuffer.wrap(next));
+            next.lendTo(this::take);
         }
         endIfRead();
         // Pass on any data that the callbacks above have written.
@@ -207,7 +209,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     }
 
     private void endIfRead() {
-        if (endHeld && reading && unread.isEmpty() && pendingDeliveries.isEmpty()) {
+        if (endHeld && reading && in.size() == 0 && pendingDeliveries.isEmpty()) {
             endHeld = false;
             endBelow(false);
         }
@@ -247,7 +249,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
 
     @Override
     public long waitingBytes() {
-        return (long) waitingBytes + pendingWriteBytes;
+        return (long) out.size() + pendingWriteBytes;
     }
 
     boolean hasEnded() {
@@ -293,7 +295,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
         }
     }
 
-    private void out(LayerOutput<R> output) {
+    private void perform(LayerOutput<R> output) {
         if (over) {
             return;
         }
@@ -303,9 +305,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
                 if (reading && pendingDeliveries.isEmpty()) {
                     result.received(data);
                 } else {
-                    byte[] copy = new byte[data.remaining()];
-                    data.get(copy);
-                    pendingDeliveries.add(copy);
+                    pendingDeliveries.add(copyOf(data));
                 }
             }
             case LayerOutput.Ready<R>(R value) -> ready(value);
@@ -318,14 +318,11 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     }
 
     private void bufferAndSend(ByteBuffer data) {
-        byte[] copy = new byte[data.remaining()];
-        data.get(copy);
-        waiting.add(ByteBuffer.wrap(copy));
-        waitingBytes += copy.length;
         if (!ready) {
-            handshakeBytes += copy.length;
+            handshakeBytes += data.remaining();
         }
-        if (waitingBytes > result.waitingBytesMax()) {
+        out.put(data);
+        if (out.size() > result.waitingBytesMax()) {
             fail("not-reading", "the send buffer is full because the remote peer does not read");
         } else {
             send();
@@ -335,19 +332,13 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     private void send() {
         // A write can call this method again, so each call reports only the bytes that it has written itself.
         int reported = 0;
-        for (ByteBuffer next = waiting.peek(); next != null && credit > 0 && !over; next = waiting.peek()) {
-            int bytes = Math.min(credit, next.remaining());
-            ByteBuffer part = next.slice(next.position(), bytes);
-            next.position(next.position() + bytes);
-            if (!next.hasRemaining()) {
-                waiting.remove();
-            }
+        for (SendBuffer.Chunk next = out.poll(credit()); next != null; next = out.poll(credit())) {
+            int bytes = next.length();
             credit -= bytes;
-            waitingBytes -= bytes;
             int own = Math.min(handshakeBytes, bytes);
             handshakeBytes -= own;
             reported += bytes - own;
-            connection.feed(new ConnectionInput.Write(number, part));
+            connection.write(number, next);
         }
         updateBacklog();
         if (reported > 0) {
@@ -356,7 +347,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     }
 
     private void finishIfDrained() {
-        if (ended && !finishSent && waitingBytes == 0) {
+        if (ended && !finishSent && out.size() == 0) {
             finishSent = true;
             connection.feed(new ConnectionInput.Finish(number));
         }
@@ -377,20 +368,17 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
 
     @Override
     public void data(ByteBuffer data) {
-        if (reading && unread.isEmpty()) {
+        if (reading && in.size() == 0) {
             take(data);
         } else if (!over) {
-            byte[] copy = new byte[data.remaining()];
-            data.get(copy);
-            unread.add(copy);
-            unreadBytes += copy.length;
+            in.put(data);
             updateBacklog();
         }
     }
 
     @Override
     public void finished() {
-        endBelow(!reading || !unread.isEmpty() || !pendingDeliveries.isEmpty());
+        endBelow(!reading || in.size() > 0 || !pendingDeliveries.isEmpty());
     }
 
     @Override

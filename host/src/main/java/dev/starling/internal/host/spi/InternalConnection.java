@@ -41,7 +41,7 @@ public interface InternalConnection extends HostConnection {
      * Opens a stream, writes a request and sends the FIN in one packet, without blocking, and returns its stream, which is closed for writing. If the stream cannot be opened, a read throws
      * what {@code open} would have thrown. The caller must reset the stream after its own timeout.
      *
-     * @param request a short message, which the stream takes over and does not count against memory limits
+     * @param request a short message, which does not count against memory limits
      */
     Stream sendRequest(String protocol, byte[] request);
 

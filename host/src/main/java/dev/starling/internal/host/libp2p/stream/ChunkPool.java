@@ -20,6 +20,9 @@ public final class ChunkPool {
     private static final int EXTRA_BYTES = 16;
 
     private static final int SMALLEST_BYTES = 2 << 10;
+    /** Up to this length, a new array is cheaper than a pooled one. */
+    private static final int UNPOOLED_BYTES_MAX = SMALLEST_BYTES / 2;
+
     private static final int SMALL_SPARE_MAX = 8;
     /** A process whose readers often lag by a whole window can keep more, which would otherwise become garbage. */
     private static final int SPARE_MAX = Math.max(1, Integer.getInteger("starling.spareChunks", 32));
@@ -55,6 +58,9 @@ public final class ChunkPool {
 
     /** Returns the smallest chunk that holds this many bytes, or else the largest. Its content is arbitrary. */
     static byte[] take(int bytes) {
+        if (bytes <= UNPOOLED_BYTES_MAX) {
+            return new byte[bytes];
+        }
         SizeClass size = classFor(bytes);
         byte[] spare = size.spare.poll();
         return spare == null ? new byte[size.bytes] : spare;
@@ -65,7 +71,7 @@ public final class ChunkPool {
         if (wanted <= chunk.length) {
             return chunk;
         }
-        byte[] larger = take(wanted);
+        byte[] larger = take(Math.max(wanted, chunk.length + chunk.length / 2));
         System.arraycopy(chunk, 0, larger, 0, used);
         release(chunk);
         return larger;

@@ -3,10 +3,11 @@ package dev.starling.internal.host.libp2p.stream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receive buffer of a stream, which stores unread bytes in chunks. The receive window bounds its size. When it is
+ * The received bytes of a stream that its application or state machine has not read. The receive window bounds its size. When it is
  * empty, it retains at most one small chunk, so idle streams use little memory.
  */
 public final class ReceiveBuffer {
@@ -44,6 +45,12 @@ public final class ReceiveBuffer {
         /** Copies the whole piece and releases its chunk. The caller that removed the piece calls this once. */
         public void moveTo(byte[] into, int offset) {
             System.arraycopy(data, start, into, offset, length());
+            ChunkPool.release(data);
+        }
+
+        /** Like {@link #moveTo}, without a copy. The buffer is valid only during the reader's call. */
+        public void lendTo(Consumer<ByteBuffer> reader) {
+            reader.accept(ByteBuffer.wrap(data, start, length()));
             ChunkPool.release(data);
         }
     }
@@ -96,7 +103,7 @@ public final class ReceiveBuffer {
             return reused;
         }
         if (wanted >= LARGE_BYTES || size >= LARGE_BYTES) {
-            return ChunkPool.take();
+            return ChunkPool.take(Math.max(wanted, size));
         }
         return new byte[Integer.highestOneBit(Math.max(FIRST_BYTES, wanted) * 2 - 1)];
     }
@@ -107,10 +114,12 @@ public final class ReceiveBuffer {
     @Nullable
     public Piece takeWhole(int length) {
         Piece first = pieces.peekFirst();
-        if (first == null || first.length() < WHOLE_BYTES || first.length() > length) {
-            return null;
-        }
-        pieces.removeFirst();
+        return first == null || first.length() < WHOLE_BYTES || first.length() > length ? null : takeFirst();
+    }
+
+    /** Removes and returns the first piece. The buffer must not be empty. */
+    public Piece takeFirst() {
+        Piece first = pieces.removeFirst();
         size -= first.length();
         return first;
     }

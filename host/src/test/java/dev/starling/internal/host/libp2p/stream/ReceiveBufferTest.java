@@ -30,6 +30,8 @@ final class ReceiveBufferTest {
                         buffer.add(whole);
                     }
                     buffer.put(data);
+                } else if (buffer.size() > 0 && random.nextInt(4) == 0) {
+                    buffer.takeFirst().lendTo(data -> out.write(data.array(), data.position(), data.remaining()));
                 } else {
                     take(random.nextInt(3 * bound), out);
                 }
@@ -56,6 +58,12 @@ final class ReceiveBufferTest {
         int taken = buffer.take(into, 5, wanted);
         assertThat(taken).isEqualTo(into.length - 5);
         out.write(into, 5, taken);
+    }
+
+    @Test
+    void a_piece_occupies_at_most_twice_its_size() {
+        buffer.put(ByteBuffer.wrap(new byte[9000]));
+        buffer.takeFirst().lendTo(data -> assertThat(data.capacity()).isBetween(9000, 18_000));
     }
 
     @Test

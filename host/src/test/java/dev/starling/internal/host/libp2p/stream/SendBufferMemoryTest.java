@@ -3,6 +3,7 @@ package dev.starling.internal.host.libp2p.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.testing.Allocated;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,16 +15,16 @@ final class SendBufferMemoryTest {
 
     private static void writeToNewBuffer(byte[] data) {
         SendBuffer buffer = new SendBuffer();
-        SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(data, 0, data.length);
+        SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(ByteBuffer.wrap(data));
         if (whole == null) {
-            buffer.put(data, 0, data.length);
+            buffer.put(ByteBuffer.wrap(data));
         } else {
             buffer.add(whole);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1025, 5000, 16 << 10, 20_000})
+    @ValueSource(ints = {100, 1025, 5000, 16 << 10, 20_000})
     void unsent_data_occupies_at_most_twice_its_size(int bytes) {
         byte[] data = new byte[bytes];
         writeToNewBuffer(data);
