@@ -1,7 +1,7 @@
 package dev.starling.resumable;
 
-import dev.starling.internal.host.libp2p.stream.CarrierStream;
 import dev.starling.internal.host.libp2p.stream.ChunkPool;
+import dev.starling.internal.host.spi.InternalOpenedStream;
 import dev.starling.internal.libp2p.resume.CarrierLayer;
 import dev.starling.internal.libp2p.resume.CloseReason;
 import dev.starling.internal.libp2p.resume.ResumeCodec;
@@ -50,7 +50,7 @@ final class Carrier implements StreamUse.Result<Boolean> {
     private final ResumeDecoder decoder = new ResumeDecoder();
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
     private @Nullable Owner owner;
-    private @Nullable CarrierStream stream;
+    private @Nullable InternalOpenedStream stream;
     private @Nullable OpenedStream requested;
     private boolean lacksCredit;
     private volatile long number;
@@ -133,7 +133,7 @@ final class Carrier implements StreamUse.Result<Boolean> {
 
     private void pump() {
         pumpScheduled.set(false);
-        CarrierStream out = stream;
+        InternalOpenedStream out = stream;
         if (out == null) {
             return;
         }
@@ -155,7 +155,7 @@ final class Carrier implements StreamUse.Result<Boolean> {
 
     @Override
     public void opened(OpenedStream open) {
-        CarrierStream out = (CarrierStream) open;
+        InternalOpenedStream out = InternalOpenedStream.of(open);
         stream = out;
         number = out.number();
         out.onCredit(() -> {

@@ -3,6 +3,7 @@ package dev.starling.resumable;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.stream.StreamOwner;
 import dev.starling.internal.host.problems.MemoryLimits;
@@ -29,6 +30,7 @@ import java.util.function.Predicate;
 
 /** Creates, finds and ends the resumable streams of one host. This class is thread-safe. */
 final class ResumeService implements StreamOwner, StreamRetirement {
+    final ByteBudget.Group<ResumingStream> backlogs;
     private final ProtocolHost host;
     private final InternalHost carrierHost;
     private final StreamRegistry streams;
@@ -41,6 +43,7 @@ final class ResumeService implements StreamOwner, StreamRetirement {
     ResumeService(ProtocolHost host) {
         this.host = host;
         carrierHost = InternalHost.of(host);
+        backlogs = carrierHost.budgets().get(HeapBudgets.Use.BACKLOGS).group();
         // The second half is for the waiting streams of an opener that was killed.
         streams = new StreamRegistry(2 * carrierHost.yamux().streams().inboundMax());
         paths = new PathKeeper(host, streams::all, this::resume);
@@ -300,9 +303,7 @@ final class ResumeService implements StreamOwner, StreamRetirement {
                 .forEach(stream ->
                         stream.abandon(new PeerException(PeerException.Code.CLOSED, "the local peer is closed")));
         // The budget outlives this host, and must not retain it through streams that were never closed.
-        budgets()
-                .get(HeapBudgets.Use.BACKLOGS)
-                .forget(holder -> holder instanceof ResumingStream stream && stream.belongsTo(this));
+        backlogs.forget();
     }
 
     @Override

@@ -13,7 +13,6 @@ import dev.starling.internal.host.libp2p.stream.InFlightWrites;
 import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
 import dev.starling.internal.host.spi.ApplicationStream;
 import dev.starling.internal.host.spi.InternalConnection;
-import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.internal.libp2p.resume.CloseReason;
 import dev.starling.internal.libp2p.resume.ResumeFrame;
 import dev.starling.internal.libp2p.resume.ResumeInput;
@@ -96,8 +95,7 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
         HeapBudgets budgets = service.budgets();
         out = new ReplayBuffer(budgets.get(HeapBudgets.Use.BUFFERS));
         window = budgets.get(HeapBudgets.Use.WINDOWS).lease();
-        backlog = budgets.get(HeapBudgets.Use.BACKLOGS)
-                .backlog(this, () -> service.loop().execute(this::evict));
+        backlog = service.backlogs.backlog(this, () -> service.loop().execute(this::evict));
         int windowBytesMax = service.carrierHost().yamux().windows().bytesMax();
         ResumeMachine machine = new ResumeMachine(key.opener(), key.id(), timeoutNs, windowBytesMax, window::resize);
         driver = new StreamDriver(service, machine, first, protocol, this);
@@ -203,14 +201,10 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
         String stream = "the stream for " + protocol;
         return switch (reason) {
             case FINISHED -> StreamExceptions.ended(protocol);
-            // A peer whose write exceeds the relay's limit resets the stream.
             case RESET ->
                 new PeerException(
                         Code.RESET,
-                        stream + " was reset by the other side"
-                                + (connection.relayLimit().orElse(null) instanceof CircuitQuota quota
-                                        ? "; " + quota.text() + ", which may be the reason"
-                                        : ""));
+                        stream + " was reset by the other side" + StreamExceptions.relayLimitHint(connection));
             case STOPPING ->
                 new PeerException(
                         Code.RESET, stream + " was reset by the other side, because Starling is stopping there");
@@ -288,10 +282,6 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
         synchronized (driver) {
             return failure == null ? out.size() : 0;
         }
-    }
-
-    boolean belongsTo(ResumeService owner) {
-        return service.equals(owner);
     }
 
     private void evict() {
@@ -416,11 +406,7 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
             writes.begin();
         }
         try {
-            HostConnection connection = driver.connection();
-            InternalConnection.of(connection).activityMonitor().recordApplicationWrite();
-            if (connection.relayLimit().orElse(null) instanceof CircuitQuota quota) {
-                quota.take(length);
-            }
+            InternalConnection.of(driver.connection()).beforeWrite(length);
             for (int at = offset; at < offset + length; ) {
                 at += put(from, at, offset + length - at);
                 outgoing.progressed();

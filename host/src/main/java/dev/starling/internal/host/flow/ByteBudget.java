@@ -1,10 +1,11 @@
 package dev.starling.internal.host.flow;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
-import java.util.function.Predicate;
 
 /**
  * A limit on the memory that many holders use together. Optional memory, such as a read-ahead, is a {@link Lease}, which can be
@@ -49,29 +50,52 @@ public final class ByteBudget {
      * @param evict schedules the abort of the holder. It is called at most once, on the thread of any holder, which may hold its own locks
      */
     public Backlog backlog(Runnable evict) {
-        return new Backlog(evict, evict);
+        return new Backlog(evict, Watcher.NONE);
     }
 
-    /** Returns an empty backlog whose holder {@link #holders} can find. */
-    public Backlog backlog(Object holder, Runnable evict) {
-        return new Backlog(holder, evict);
+    /** Returns an empty group of backlogs. */
+    public <T> Group<T> group() {
+        return new Group<>();
     }
 
-    /** Returns the holders of a type that have a backlog, starting with the one that has been stalled longest. */
-    public synchronized <T> List<T> holders(Class<T> type) {
-        return backlogs.stream()
-                .map(backlog -> backlog.holder)
-                .filter(type::isInstance)
-                .map(type::cast)
-                .toList();
+    /** Follows a backlog's place in the order of eviction, under the budget's lock. */
+    private interface Watcher {
+        Watcher NONE = (backlog, queued) -> {};
+
+        void changed(Backlog backlog, boolean queued);
     }
 
-    /** Closes the backlogs of the matching holders without evicting them. The condition must take no lock. */
-    public synchronized void forget(Predicate<Object> holders) {
-        backlogs.stream()
-                .filter(backlog -> holders.test(backlog.holder))
-                .toList()
-                .forEach(Backlog::close);
+    /** The backlogs of one owner, such as a host, with their holders. */
+    public final class Group<T> {
+        /** The part of {@link #backlogs} that belongs to this group, in the same order. */
+        private final Map<Backlog, T> holders = new LinkedHashMap<>();
+
+        private Group() {}
+
+        /** Like {@link ByteBudget#backlog}, for a member of this group. */
+        public Backlog backlog(T holder, Runnable evict) {
+            return new Backlog(evict, (backlog, queued) -> {
+                if (queued) {
+                    holders.put(backlog, holder);
+                } else {
+                    holders.remove(backlog);
+                }
+            });
+        }
+
+        /** Returns the holders whose backlog is not empty, starting with the one that has been stalled longest. */
+        public List<T> holders() {
+            synchronized (ByteBudget.this) {
+                return List.copyOf(holders.values());
+            }
+        }
+
+        /** Closes the backlogs that are not empty, without evicting them. */
+        public void forget() {
+            synchronized (ByteBudget.this) {
+                List.copyOf(holders.keySet()).forEach(Backlog::close);
+            }
+        }
     }
 
     /** Memory that is granted before it is used. */
@@ -125,14 +149,14 @@ public final class ByteBudget {
 
     /** Data that waits for a reader. */
     public final class Backlog implements AutoCloseable {
-        private final Object holder;
         private final Runnable evict;
+        private final Watcher watcher;
         private volatile long bytes;
         private volatile boolean closed;
 
-        private Backlog(Object holder, Runnable evict) {
-            this.holder = holder;
+        private Backlog(Runnable evict, Watcher watcher) {
             this.evict = evict;
+            this.watcher = watcher;
         }
 
         /** Records the size, and evicts backlogs, possibly this one, while the total exceeds the limit. */
@@ -156,19 +180,30 @@ public final class ByteBudget {
         public void progressed() {
             if (bytes > 0) {
                 synchronized (ByteBudget.this) {
-                    if (backlogs.remove(this)) {
-                        backlogs.add(this);
+                    if (dequeue()) {
+                        enqueue();
                     }
                 }
             }
         }
 
+        private void enqueue() {
+            if (backlogs.add(this)) {
+                watcher.changed(this, true);
+            }
+        }
+
+        private boolean dequeue() {
+            watcher.changed(this, false);
+            return backlogs.remove(this);
+        }
+
         private void set(long counted) {
             if (counted < bytes) {
-                backlogs.remove(this);
+                dequeue();
             }
             if (counted > 0) {
-                backlogs.add(this);
+                enqueue();
             }
             usedBytes += counted - bytes;
             bytes = counted;

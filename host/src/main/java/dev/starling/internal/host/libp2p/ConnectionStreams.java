@@ -300,25 +300,22 @@ final class ConnectionStreams {
 
     /** Resets the longest stalled stream with a full window in the resource scope that is at its limit, and returns whether there is one. */
     boolean evictStalledReader(String scope, String protocol) {
-        Optional<HostedStream> stalled =
-                connection.host().budgets().get(HeapBudgets.Use.BACKLOGS).holders(HostedStream.class).stream()
-                        .filter(stream -> sharesScope(stream, scope, protocol) && stream.hasBacklog())
-                        .findFirst();
+        Optional<HostedStream> stalled = connection.host().backlogs.holders().stream()
+                .filter(stream -> sharesScope(stream, scope, protocol) && stream.hasBacklog())
+                .findFirst();
         stalled.ifPresent(HostedStream::evict);
         return stalled.isPresent();
     }
 
     private boolean sharesScope(HostedStream stream, String scope, String protocol) {
         HostedConnection other = stream.connection();
-        return other.host().equals(connection.host())
-                && switch (scope) {
-                    case "system", "allowed-system" -> true;
-                    case "protocol" -> stream.protocol().equals(protocol);
-                    case "peer" -> other.remote().equals(connection.remote());
-                    case "protocol-of-peer" ->
-                        other.remote().equals(connection.remote())
-                                && stream.protocol().equals(protocol);
-                    default -> other.number() == connection.number();
-                };
+        return switch (scope) {
+            case "system", "allowed-system" -> true;
+            case "protocol" -> stream.protocol().equals(protocol);
+            case "peer" -> other.remote().equals(connection.remote());
+            case "protocol-of-peer" ->
+                other.remote().equals(connection.remote()) && stream.protocol().equals(protocol);
+            default -> other.number() == connection.number();
+        };
     }
 }

@@ -2,7 +2,6 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.core.Env;
 import dev.starling.internal.host.protocol.Traffic;
-import dev.starling.internal.libp2p.ping.PingResponder;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;
 import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
@@ -75,17 +74,13 @@ final class GracefulClose {
 
     /** Called before the FIN of a stream is sent. */
     void finishes(long stream) {
-        deliveryExpected |= listeners.get(stream) instanceof HostedStream ended && needsDelivery(ended);
-    }
-
-    /** Returns whether a stream's data must be delivered. A late ping has no value. */
-    private static boolean needsDelivery(HostedStream stream) {
-        return !stream.protocol().equals(PingResponder.PROTOCOL);
+        StreamListener ended = listeners.get(stream);
+        deliveryExpected |= ended != null && ended.needsDelivery();
     }
 
     private void updateDeadline() {
         Traffic traffic = connection.activityMonitor();
-        if (deliveryExpected || listeners.applications().stream().anyMatch(GracefulClose::needsDelivery)) {
+        if (deliveryExpected || listeners.applications().stream().anyMatch(StreamListener::needsDelivery)) {
             awaitedUntilNs = Env.NEVER;
             lastReceiveCount = -1;
         } else if (traffic.receiveCount() != lastReceiveCount) {
@@ -150,7 +145,7 @@ final class GracefulClose {
         unarrivedBytes = listeners.waitingBytes() + machine.unarrivedBytes();
         takenBytes = machine.takenBytes();
         updateDeadline();
-        if (closeSent || waiting > 0 || listeners.hasApplications() || listeners.carryLinks()) {
+        if (closeSent || waiting > 0 || listeners.delayClose()) {
             return;
         }
         if (!listeners.hasProtocolStreams()) {
@@ -173,8 +168,8 @@ final class GracefulClose {
 
     private void resetProtocolStreams() {
         for (Map.Entry<Long, StreamListener> one : listeners.entries()) {
-            if (one.getValue() instanceof MachineStream<?> layer) {
-                layer.connectionLost("closed", "the connection is being closed");
+            if (!one.getValue().isApplication()) {
+                one.getValue().connectionLost("closed", "the connection is being closed");
                 connection.feed(new ConnectionInput.Reset(one.getKey()));
                 connection.forget(one.getKey());
             }

@@ -356,12 +356,8 @@ final class HostedConnection implements InternalConnection, TransportConnection.
         lifecycle.closing(this);
     }
 
-    /**
-     * Accounts for an application's write before it happens. May be called from any thread.
-     *
-     * @throws PeerException if the write would exceed the relay's limit
-     */
-    void beforeWrite(int bytes) {
+    @Override
+    public void beforeWrite(int bytes) {
         activityMonitor().recordApplicationWrite();
         if (quota != null) {
             quota.take(bytes);
@@ -402,14 +398,14 @@ final class HostedConnection implements InternalConnection, TransportConnection.
     /** Closes all streams after their written data, and then the connection, because the peer is closing. May be called from any thread. */
     void end() {
         loop().execute(() -> {
-            streams.listeners.applications().forEach(HostedStream::end);
+            streams.listeners.applications().forEach(StreamListener::end);
             beginGracefulClose();
         });
     }
 
     /** Wakes all blocked readers because the peer is about to close. May be called from any thread. */
     void interruptReaders() {
-        loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
+        loop().execute(() -> streams.listeners.applications().forEach(StreamListener::interruptReaders));
     }
 
     @Override
@@ -528,6 +524,11 @@ final class HostedConnection implements InternalConnection, TransportConnection.
 
     @Override
     public Optional<RelayLimit> relayLimit() {
+        return limitedQuota().map(Function.identity());
+    }
+
+    @Override
+    public Optional<CircuitQuota> limitedQuota() {
         return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
     }
 

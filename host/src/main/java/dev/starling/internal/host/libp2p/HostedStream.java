@@ -14,6 +14,7 @@ import dev.starling.internal.host.libp2p.stream.InFlightWrites;
 import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
 import dev.starling.internal.host.libp2p.stream.SendBuffer;
 import dev.starling.internal.host.spi.ApplicationStream;
+import dev.starling.internal.libp2p.ping.PingResponder;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -72,10 +73,11 @@ final class HostedStream implements ApplicationStream, StreamListener {
         this.connection = connection;
         this.protocol = protocol;
         this.outbound = outbound;
-        HeapBudgets budgets = connection.host().budgets();
-        in = new UnreadData(budgets.get(HeapBudgets.Use.BACKLOGS)
+        in = new UnreadData(connection
+                .host()
+                .backlogs
                 .backlog(this, () -> connection().loop().execute(this::evict)));
-        credit = new SendCredit(budgets.get(HeapBudgets.Use.BUFFERS));
+        credit = new SendCredit(connection.host().budgets().get(HeapBudgets.Use.BUFFERS));
         readable = connection.host().waitPoint();
         writable = connection.host().waitPoint();
     }
@@ -226,8 +228,24 @@ final class HostedStream implements ApplicationStream, StreamListener {
         }
     }
 
-    /** Wakes blocked readers and refuses new writes because the peer is about to close. */
-    void interruptReaders() {
+    @Override
+    public boolean isApplication() {
+        return true;
+    }
+
+    @Override
+    public boolean delaysClose() {
+        return !isClosed();
+    }
+
+    /** A late ping has no value. */
+    @Override
+    public boolean needsDelivery() {
+        return !protocol.equals(PingResponder.PROTOCOL);
+    }
+
+    @Override
+    public void interruptReaders() {
         synchronized (lock) {
             writes.close();
         }

@@ -11,6 +11,7 @@ import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.ObservedDriver;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
+import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.internal.host.libp2p.identify.PeerRecordCache;
@@ -90,6 +91,8 @@ public final class Libp2pHost implements AutoCloseable {
     volatile boolean closed;
     final SecurityProtocolCache security;
     final StreamShares streamShares;
+    /** The unread data of the applications' streams. */
+    final ByteBudget.Group<HostedStream> backlogs;
 
     /** Creates the host without listening or dialing. */
     public Libp2pHost(HostOptions options, WorldDriver driver) {
@@ -107,6 +110,7 @@ public final class Libp2pHost implements AutoCloseable {
         this.driver = ObservedDriver.of(driver);
         LinkDriver world = driver.links();
         budgets = world.budgets();
+        backlogs = budgets.get(HeapBudgets.Use.BACKLOGS).group();
         links = new TransportRegistry(world, options.peerOptions().pathDelay(), this::protocolFailed);
         listeners.addAll(options.peerOptions().connectionListeners());
         hostAddresses =
@@ -421,9 +425,7 @@ public final class Libp2pHost implements AutoCloseable {
         }
         links.world().close();
         // The budget outlives this host, and must not retain it through streams that were never closed.
-        budgets.get(HeapBudgets.Use.BACKLOGS)
-                .forget(holder -> holder instanceof HostedStream stream
-                        && equals(stream.connection().host()));
+        backlogs.forget();
         swarm.closed();
         long lost = undelivered.get() - before;
         inFlight.closed();

@@ -8,11 +8,10 @@ import dev.starling.internal.host.driver.LoopEnv;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
-import dev.starling.internal.host.libp2p.stream.CarrierStream;
 import dev.starling.internal.host.libp2p.stream.ReceiveBuffer;
 import dev.starling.internal.host.libp2p.stream.SendBuffer;
+import dev.starling.internal.host.spi.InternalOpenedStream;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
-import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A stream that is driven by a protocol's state machine, such as identify or ping. Output beyond the stream's credit is
  * buffered here, up to the protocol's limit. If the remote peer lets more accumulate, the stream is reset.
  */
-final class MachineStream<R> implements StreamListener, CarrierStream {
+final class MachineStream<R> implements StreamListener, InternalOpenedStream {
     private final HostedConnection connection;
     private final Machine<LayerInput, LayerOutput<R>> machine;
     private final StreamUse.Result<R> result;
@@ -60,6 +59,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
 
     private int credit;
     private @Nullable Runnable onCredit;
+    private boolean carriesLink;
     private boolean ended;
     private boolean finishSent;
     private boolean over;
@@ -238,13 +238,24 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
         }
     }
 
-    boolean isBackground() {
+    @Override
+    public boolean isApplication() {
+        return false;
+    }
+
+    @Override
+    public boolean isBackground() {
         return result.isBackground();
     }
 
-    /** Returns whether this stream carries another connection, which closes on its own. */
-    boolean carriesLink() {
-        return result instanceof Link;
+    @Override
+    public void markAsLink() {
+        carriesLink = true;
+    }
+
+    @Override
+    public boolean delaysClose() {
+        return carriesLink;
     }
 
     @Override
@@ -354,13 +365,13 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     }
 
     private void fail(String code, String reason) {
-        end();
+        markOver();
         connection.feed(new ConnectionInput.Reset(number));
         connection.forget(number);
         result.ended(code, reason);
     }
 
-    private void end() {
+    private void markOver() {
         over = true;
         backlog.close();
         deadlineTimer.stop();
@@ -396,7 +407,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     @Override
     public void wasReset(String code) {
         if (!over) {
-            end();
+            markOver();
             result.ended(code, "the other side has reset the stream");
         }
     }
@@ -404,7 +415,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     @Override
     public void connectionLost(String code, String reason) {
         if (!over) {
-            end();
+            markOver();
             result.ended(code, reason);
         }
     }
@@ -412,7 +423,7 @@ final class MachineStream<R> implements StreamListener, CarrierStream {
     @Override
     public void released() {
         if (!over) {
-            end();
+            markOver();
             result.ended(StreamUse.DONE, "the stream ended");
         }
     }

@@ -2,9 +2,10 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.transport.CircuitQuota;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput.WasReset;
 import dev.starling.internal.libp2p.yamux.ErrorCodes;
+import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Stream;
@@ -57,11 +58,17 @@ public final class StreamExceptions {
             return new PeerException(
                     Code.PROTOCOL, stream.connection().remote() + " does not support " + stream.protocol());
         }
-        // A peer whose write exceeds the relay's limit can signal that only by a reset.
-        String limit = stream.connection().relayLimit().orElse(null) instanceof CircuitQuota ration
-                ? "; " + ration.text() + ", which may be the reason"
-                : "";
-        return new PeerException(Code.RESET, "the stream for " + stream.protocol() + " " + describe(code) + limit);
+        return new PeerException(
+                Code.RESET,
+                "the stream for " + stream.protocol() + " " + describe(code) + relayLimitHint(stream.connection()));
+    }
+
+    /** Returns the end of a message about a reset. A peer whose write exceeds the relay's limit can signal that only by a reset. */
+    public static String relayLimitHint(Connection connection) {
+        return InternalConnection.of(connection)
+                .limitedQuota()
+                .map(quota -> "; " + quota.text() + ", which may be the reason")
+                .orElse("");
     }
 
     private static String describe(String code) {

@@ -7,6 +7,28 @@ import java.nio.ByteBuffer;
  * the connection's machine.
  */
 interface StreamListener {
+    /** Returns whether an application uses the stream, and not a host protocol. */
+    boolean isApplication();
+
+    /** See {@link dev.starling.peer.protocol.StreamUse.Result#isBackground}. */
+    default boolean isBackground() {
+        return false;
+    }
+
+    /** Returns whether a graceful close of the connection waits for the stream without a time limit. */
+    boolean delaysClose();
+
+    /** Returns whether a graceful close waits for the stream's data even if the remote peer is silent. */
+    default boolean needsDelivery() {
+        return false;
+    }
+
+    /** Wakes blocked readers and refuses new writes because the peer is about to close. */
+    default void interruptReaders() {}
+
+    /** Ends an application's stream after its written data because the peer is closing. */
+    default void end() {}
+
     /** Called with received bytes. The buffer is valid only during this call. */
     void data(ByteBuffer data);
 
@@ -23,9 +45,7 @@ interface StreamListener {
     void connectionLost(String code, String reason);
 
     /** Returns the number of written bytes that have not been passed to the multiplexer. */
-    default long waitingBytes() {
-        return 0;
-    }
+    long waitingBytes();
 
     /** See {@link dev.starling.peer.protocol.StreamUse.Result#isExpendable}. */
     default boolean isExpendable() {

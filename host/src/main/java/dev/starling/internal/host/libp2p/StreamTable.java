@@ -2,7 +2,6 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.internal.core.util.Sparse;
 import dev.starling.internal.host.libp2p.stream.BackgroundStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +19,7 @@ final class StreamTable {
 
     void put(long stream, StreamListener listener) {
         all = Sparse.with(all, stream, listener);
-        if (listener instanceof MachineStream<?> layer
-                && layer.isBackground()
-                && background.size() < BackgroundStream.PER_CONNECTION_MAX) {
+        if (listener.isBackground() && background.size() < BackgroundStream.PER_CONNECTION_MAX) {
             background = Sparse.with(background, stream, listener);
         }
     }
@@ -40,31 +37,18 @@ final class StreamTable {
         return all.size() - background.size();
     }
 
-    /** Returns whether an application still uses one of the streams. */
-    boolean hasApplications() {
-        return all.values().stream()
-                .anyMatch(listener -> listener instanceof HostedStream stream && !stream.isClosed());
-    }
-
-    /** Returns whether one of the streams carries another connection. */
-    boolean carryLinks() {
-        return all.values().stream()
-                .anyMatch(listener -> listener instanceof MachineStream<?> layer && layer.carriesLink());
+    /** Returns whether one of the streams {@linkplain StreamListener#delaysClose delays a close}. */
+    boolean delayClose() {
+        return all.values().stream().anyMatch(StreamListener::delaysClose);
     }
 
     /** Returns whether a host protocol uses one of the streams. */
     boolean hasProtocolStreams() {
-        return all.values().stream().filter(MachineStream.class::isInstance).count() > background.size();
+        return count() > applications().size();
     }
 
-    List<HostedStream> applications() {
-        List<HostedStream> streams = new ArrayList<>();
-        for (Object listener : all.values()) {
-            if (listener instanceof HostedStream stream) {
-                streams.add(stream);
-            }
-        }
-        return streams;
+    List<StreamListener> applications() {
+        return all.values().stream().filter(StreamListener::isApplication).toList();
     }
 
     /** Returns the number of written bytes that have not been passed to the multiplexer. */

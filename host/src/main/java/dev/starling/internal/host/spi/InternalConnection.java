@@ -2,6 +2,7 @@ package dev.starling.internal.host.spi;
 
 import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.host.protocol.Traffic;
+import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -29,6 +30,16 @@ public interface InternalConnection extends HostConnection {
     Traffic activityMonitor();
 
     ConnectionProgress progress();
+
+    /** Returns the quota behind {@link #relayLimit}. */
+    Optional<CircuitQuota> limitedQuota();
+
+    /**
+     * Accounts for an application's write before it happens.
+     *
+     * @throws PeerException with {@code LIMITED} if the write would exceed the relay's limit
+     */
+    void beforeWrite(int bytes);
 
     /** Returns null unless both sides support unreliable frames. */
     @Nullable

@@ -44,4 +44,20 @@ class ByteBudgetTest {
         assertThat(evicted).containsExactly("stalled");
         assertThat(budget.usedBytes()).isEqualTo(7 * MIB);
     }
+
+    @Test
+    void a_group_lists_and_forgets_only_its_own_backlogs() {
+        ByteBudget.Group<String> group = budget.group();
+        ByteBudget.Backlog slow = group.backlog("slow", () -> {});
+        slow.update(MIB);
+        group.backlog("stalled", () -> {}).update(MIB);
+        group.backlog("empty", () -> {}).update(0);
+        budget.<String>group().backlog("other", () -> {}).update(MIB);
+        assertThat(group.holders()).containsExactly("slow", "stalled");
+        slow.progressed();
+        assertThat(group.holders()).containsExactly("stalled", "slow");
+        group.forget();
+        assertThat(group.holders()).isEmpty();
+        assertThat(budget.usedBytes()).isEqualTo(MIB);
+    }
 }
