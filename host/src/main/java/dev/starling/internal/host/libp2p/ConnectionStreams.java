@@ -18,7 +18,7 @@ import dev.starling.internal.libp2p.resources.StreamScope;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.peer.Pending;
-import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -198,10 +198,10 @@ final class ConnectionStreams {
     }
 
     /** Serves a stream if its protocol is currently registered. An exception resets only this stream. */
-    private void serve(long stream, StreamService machines, BooleanSupplier joined) {
+    private void serve(long stream, Function<HostedConnection, StreamUse<?>> machines, BooleanSupplier joined) {
         try {
             if (joined.getAsBoolean()) {
-                begin(stream, new MachineStream<>(connection, machines.serve(connection)));
+                begin(stream, new MachineStream<>(connection, machines.apply(connection)));
                 return;
             }
         } catch (RuntimeException e) {

@@ -15,19 +15,17 @@ import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.libp2p.identify.IdentifyReceiver;
 import dev.starling.internal.libp2p.identify.IdentifySender;
 import dev.starling.libp2p.IdentifyMessage;
-import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.LinkLoop;
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/** Runs the identify and identify-push protocols (identify/README.md) on the event loop of each connection. */
-final class IdentifyService implements HostProtocol {
+/**
+ * Runs the identify and identify-push protocols (identify/README.md) on the event loop of each connection. Their state is part of the
+ * connection, so the host calls this service directly, before the other protocols.
+ */
+final class IdentifyService {
     /** The number of repetitions of a request or a push. */
     private static final int RETRIES_MAX = 4;
     /** The delay before the first repetition of a request. It doubles each time, and a push waits twice as long. */
@@ -35,7 +33,6 @@ final class IdentifyService implements HostProtocol {
 
     private final LocalIdentifyInfo self;
     private final PeerRecordCache records;
-    private volatile @Nullable ProtocolHost host;
 
     /** @param records the cache that verifies signed peer records */
     IdentifyService(LocalIdentifyInfo self, PeerRecordCache records) {
@@ -43,32 +40,23 @@ final class IdentifyService implements HostProtocol {
         this.records = records;
     }
 
-    @Override
-    public Map<String, StreamService> serves() {
-        return Map.of(
-                IdentifyMessage.PROTOCOL,
-                this::respond,
-                IdentifyMessage.PUSH_PROTOCOL,
-                connection -> new StreamUse<>(
-                        new IdentifyReceiver(), new IdentifyResult(hosted(connection), /* pushed= */ true, 0)));
+    /** Registers the handlers of both protocols. */
+    void serve(ProtocolRegistry protocols) {
+        protocols.serve(IdentifyMessage.PROTOCOL, new InboundStreamHandler.NonBlocking(this::respond));
+        protocols.serve(IdentifyMessage.PUSH_PROTOCOL, new InboundStreamHandler.NonBlocking(this::receivePush));
     }
 
-    /**
-     * Returns the implementation class. The remote peer's identify state is part of the connection, so this protocol
-     * needs more access than others.
-     */
-    private static HostedConnection hosted(HostConnection connection) {
-        return (HostedConnection) connection;
+    private StreamUse<?> receivePush(HostedConnection connection) {
+        return new StreamUse<>(new IdentifyReceiver(), new IdentifyResult(connection, /* pushed= */ true, 0));
     }
 
-    private IdentifyMessage message(HostConnection connection) {
+    private IdentifyMessage message(HostedConnection connection) {
         return self.message(
-                connection.remoteAddress(),
-                hosted(connection).host().protocols().restrictedIds(connection.remote()));
+                connection.remoteAddress(), connection.host().protocols().restrictedIds(connection.remote()));
     }
 
-    private StreamUse<?> respond(HostConnection connection) {
-        hosted(connection).pushState().version = self.version();
+    private StreamUse<?> respond(HostedConnection connection) {
+        connection.pushState().version = self.version();
         return new StreamUse<>(new IdentifySender(message(connection)), new ResponseResult());
     }
 
@@ -83,15 +71,9 @@ final class IdentifyService implements HostProtocol {
         public void ended(String code, String reason) {}
     }
 
-    @Override
-    public void begin(ProtocolHost given) {
-        host = given;
-    }
-
     /** Sends the identify request on a new connection. */
-    @Override
-    public void opened(HostConnection connection) {
-        request(hosted(connection), 0);
+    void opened(HostedConnection connection) {
+        request(connection, 0);
     }
 
     private void request(HostedConnection connection, int retries) {
@@ -119,13 +101,9 @@ final class IdentifyService implements HostProtocol {
         }
     }
 
-    @Override
-    public void hostChanged() {
-        ProtocolHost present = host;
-        if (present != null) {
-            present.connections()
-                    .forEach(connection -> connection.loop().execute(() -> pushIfChanged(hosted(connection))));
-        }
+    /** Pushes a change of the host's addresses or protocols. May be called from any thread. */
+    void hostChanged(Collection<HostedConnection> connections) {
+        connections.forEach(connection -> connection.loop().execute(() -> pushIfChanged(connection)));
     }
 
     /**

@@ -1,8 +1,9 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.peer.StreamHandler;
-import dev.starling.peer.protocol.StreamService;
+import dev.starling.peer.protocol.StreamUse;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** The handler for the inbound streams of one protocol id. */
 sealed interface InboundStreamHandler {
@@ -14,8 +15,9 @@ sealed interface InboundStreamHandler {
      *
      * @param joined returns whether the protocol is currently active; called from any thread
      */
-    record NonBlocking(StreamService service, BooleanSupplier joined) implements InboundStreamHandler {
-        NonBlocking(StreamService service) {
+    record NonBlocking(Function<HostedConnection, StreamUse<?>> service, BooleanSupplier joined)
+            implements InboundStreamHandler {
+        NonBlocking(Function<HostedConnection, StreamUse<?>> service) {
             this(service, () -> true);
         }
     }

@@ -78,6 +78,7 @@ public final class Libp2pHost implements AutoCloseable {
 
     private final HostAddresses hostAddresses;
     private final LocalIdentifyInfo self;
+    private final IdentifyService identify;
     private final SwarmDriver swarm;
     private final WaitPoint changed;
     private final FailureReporter failures;
@@ -126,7 +127,8 @@ public final class Libp2pHost implements AutoCloseable {
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(
                 this, options.identity(), links.hostLoop(), links, driver, swarm, new Alarms(links.hostLoop()));
-        protocols.add(new IdentifyService(self, records), protocolHost);
+        identify = new IdentifyService(self, records);
+        identify.serve(protocols);
         protocols.add(new PingService(links.hostLoop(), driver::waitPoint), protocolHost);
         options.peerOptions().protocols().forEach(protocol -> protocols.add(protocol, protocolHost));
         options.peerOptions().createBuiltInProtocols().forEach(this::addBuiltIn);
@@ -256,6 +258,12 @@ public final class Libp2pHost implements AutoCloseable {
         if (activeDiscovery != null) {
             activeDiscovery.addresses(hostAddresses.bound());
         }
+        hostChanged();
+    }
+
+    /** Announces a change of this host's addresses or protocols. Runs on the host's event loop. */
+    private void hostChanged() {
+        identify.hostChanged(swarm.connections().all());
         protocols.hostChanged();
     }
 
@@ -334,7 +342,7 @@ public final class Libp2pHost implements AutoCloseable {
 
     void protocolsChanged() {
         self.protocols(protocols.ids());
-        links.hostLoop().execute(protocols::hostChanged);
+        links.hostLoop().execute(this::hostChanged);
     }
 
     /** Adds a listener that receives all events in order on the host's event loop and must not block. */
@@ -548,6 +556,12 @@ public final class Libp2pHost implements AutoCloseable {
     void undelivered(long bytes) {
         undelivered.addAndGet(bytes);
         inFlight.undelivered(bytes);
+    }
+
+    /** Starts the protocols on a new connection. Runs on the connection's event loop. */
+    void opened(HostedConnection connection) {
+        identify.opened(connection);
+        protocols.opened(connection);
     }
 
     void identified(HostedConnection connection, Connection.Identified identified, boolean pushed) {

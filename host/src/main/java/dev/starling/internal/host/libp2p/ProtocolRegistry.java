@@ -174,7 +174,7 @@ final class ProtocolRegistry {
         try {
             for (Map.Entry<String, StreamService> one : protocol.serves().entrySet()) {
                 InboundStreamHandler service =
-                        new InboundStreamHandler.NonBlocking(one.getValue(), () -> started.contains(protocol));
+                        new InboundStreamHandler.NonBlocking(one.getValue()::serve, () -> started.contains(protocol));
                 serve(one.getKey(), service);
                 served.put(one.getKey(), service);
             }

@@ -372,7 +372,7 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
         established.add(connection);
         requests.connectionOpened(connection);
         host.publishEvent(new ConnectionEvent.Opened(connection));
-        connection.admit(() -> host.protocols().opened(connection));
+        connection.admit(() -> host.opened(connection));
         changed();
     }
 
