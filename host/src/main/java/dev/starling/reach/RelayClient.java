@@ -7,7 +7,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.listen.RelayControl;
 import dev.starling.internal.host.liveness.Liveness;
 import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.host.transport.CircuitLink;
 import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
 import dev.starling.internal.libp2p.relay.RelayCodec;

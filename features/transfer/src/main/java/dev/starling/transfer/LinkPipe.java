@@ -2,8 +2,8 @@ package dev.starling.transfer;
 
 import dev.starling.core.Env;
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.host.link.DetachableLink;
 import dev.starling.internal.host.link.DetachedLink;
+import dev.starling.internal.host.spi.InternalLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.Link;
@@ -76,13 +76,7 @@ final class LinkPipe implements SocketPipe, LinkHandler {
      */
     SocketPipe detached() {
         Pending<Optional<DetachedLink>> done = host.pending();
-        link.loop().execute(() -> {
-            if (link instanceof DetachableLink socket) {
-                socket.detach(done::complete);
-            } else {
-                done.complete(Optional.empty());
-            }
-        });
+        link.loop().execute(() -> InternalLink.of(link).detach(done::complete));
         return done.await(MessageQueue.FOREVER)
                 .orElseThrow()
                 .<SocketPipe>map(bytes -> new DetachedPipe(host, this, bytes))

@@ -31,7 +31,6 @@ import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.host.transport.DialMode;
-import dev.starling.internal.host.transport.UpgradedLink;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
@@ -453,7 +452,7 @@ record DefaultProtocolHost(
 
     @Override
     public LinkAcceptor acceptor() {
-        return UpgradedLink.upgrading(swarm);
+        return TransportRegistry.upgrading(swarm);
     }
 
     @Override

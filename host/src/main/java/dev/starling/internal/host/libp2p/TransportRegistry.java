@@ -8,6 +8,7 @@ import dev.starling.internal.host.LruCache;
 import dev.starling.internal.host.PathDelay;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.Resolving;
+import dev.starling.internal.host.spi.InternalLink;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.host.transport.DialMode;
@@ -148,14 +149,14 @@ final class TransportRegistry {
     Listening listen(Multiaddr address, ConnectionAcceptor acceptor) {
         return withOwnStreams(address)
                 .map(transport -> transport.listen(address, acceptor))
-                .orElseGet(() -> listenForLinks(address, UpgradedLink.upgrading(acceptor)));
+                .orElseGet(() -> listenForLinks(address, upgrading(acceptor)));
     }
 
     /** Dials like {@link ConnectionTransport#dial}. */
     Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
         Optional<ConnectionTransport> transport = withOwnStreams(address);
         if (transport.isEmpty()) {
-            return dialLink(address, mode, UpgradedLink.upgrading(connected), failure);
+            return dialLink(address, mode, upgrading(connected), failure);
         }
         if (!added.contains(transport.get())) {
             markContacted(address, mode);
@@ -164,6 +165,11 @@ final class TransportRegistry {
     }
 
     // ---- byte streams
+
+    /** Returns an acceptor that passes each link to {@code acceptor} as a connection. */
+    static LinkAcceptor upgrading(ConnectionAcceptor acceptor) {
+        return link -> UpgradedLink.upgrade(link, InternalLink.of(link).quota(), acceptor);
+    }
 
     Listening listenForLinks(Multiaddr address, LinkAcceptor acceptor) {
         return protocolTransport(address)

@@ -78,7 +78,7 @@ public final class CircuitQuota implements RelayLimit {
     }
 
     /** Counts bytes received on the link. */
-    void countReceived(int bytes) {
+    public void countReceived(int bytes) {
         synchronized (this) {
             carried += bytes;
         }
@@ -86,7 +86,7 @@ public final class CircuitQuota implements RelayLimit {
     }
 
     /** Counts bytes written to the link. */
-    void countSent(int bytes) {
+    public void countSent(int bytes) {
         synchronized (this) {
             carried += bytes;
             reserved = Math.max(0, reserved - bytes);

@@ -8,7 +8,6 @@ import dev.starling.internal.libp2p.swarm.ConnectionSetup;
 import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.internal.libp2p.yamux.YamuxMachine;
 import dev.starling.peer.protocol.Link;
-import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkHandler;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -23,24 +22,28 @@ public final class UpgradedLink extends TransportConnection implements LinkHandl
     private static final int UNSENT_BYTES_SUSPEND_READS = 2 * UNSENT_BYTES_MAX;
 
     private final Link link;
+    private final @Nullable CircuitQuota quota;
     private @Nullable ConnectionMachine machine;
     private int unsent;
     private boolean readsSuspended;
     private boolean ended;
 
-    private UpgradedLink(Link link) {
+    private UpgradedLink(Link link, @Nullable CircuitQuota quota) {
         super(link.loop());
         this.link = link;
+        this.quota = quota;
     }
 
-    /** Returns an acceptor that passes each link to {@code acceptor} as a connection. */
-    public static LinkAcceptor upgrading(ConnectionAcceptor acceptor) {
-        return link -> {
-            UpgradedLink connection = new UpgradedLink(link);
-            link.reading(false);
-            connection.handOver(acceptor);
-            return connection;
-        };
+    /**
+     * Passes a new link to {@code acceptor} as a connection, and returns the link's handler.
+     *
+     * @param quota the limits of the relay that carries the link, or null if there is none
+     */
+    public static LinkHandler upgrade(Link link, @Nullable CircuitQuota quota, ConnectionAcceptor acceptor) {
+        UpgradedLink connection = new UpgradedLink(link, quota);
+        link.reading(false);
+        connection.handOver(acceptor);
+        return connection;
     }
 
     @Override
@@ -140,7 +143,7 @@ public final class UpgradedLink extends TransportConnection implements LinkHandl
 
     @Override
     public @Nullable CircuitQuota quota() {
-        return link instanceof CircuitLink circuit ? circuit.quota() : null;
+        return quota;
     }
 
     // ---- the link's events

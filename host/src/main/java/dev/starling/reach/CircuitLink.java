@@ -1,6 +1,8 @@
-package dev.starling.internal.host.transport;
+package dev.starling.reach;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.spi.InternalLink;
+import dev.starling.internal.host.transport.CircuitQuota;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkHandler;
@@ -8,7 +10,7 @@ import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
 
 /** A relayed link that counts its traffic against the circuit's quota. Confined to the link's event loop. */
-public final class CircuitLink implements Link {
+final class CircuitLink implements Link, InternalLink {
     private final Link link;
     private final CircuitQuota quota;
 
@@ -18,10 +20,11 @@ public final class CircuitLink implements Link {
     }
 
     /** Returns an acceptor that passes a link on to {@code acceptor} as a circuit with this quota. */
-    public static LinkAcceptor counting(CircuitQuota quota, LinkAcceptor acceptor) {
+    static LinkAcceptor counting(CircuitQuota quota, LinkAcceptor acceptor) {
         return link -> new Handler(acceptor.accepted(new CircuitLink(link, quota)), quota);
     }
 
+    @Override
     public CircuitQuota quota() {
         return quota;
     }
