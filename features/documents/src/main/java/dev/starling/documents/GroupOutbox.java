@@ -5,7 +5,7 @@ import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import dev.starling.core.Bytes;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPublication;
 import dev.starling.internal.host.store.Journal;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
@@ -236,10 +236,9 @@ final class GroupOutbox {
         for (List<Queued> all = nextBatch(); !all.isEmpty(); all = nextBatch()) {
             byte[] merged = CRDT.merge(all.stream().map(Queued::update).toList());
             try {
-                Batch batch = new Batch(
-                        merged,
-                        Linger.exempt(publish.apply(merged)),
-                        host.eventLoop().epochMs());
+                InternalPublication publication = InternalPublication.of(publish.apply(merged));
+                publication.exempt();
+                Batch batch = new Batch(merged, publication, host.eventLoop().epochMs());
                 dequeue(all, Optional.of(batch));
                 all.forEach(each -> document.backlog().onSent(each.firstEdit, each.lastEdit));
             } catch (PeerException refused) {

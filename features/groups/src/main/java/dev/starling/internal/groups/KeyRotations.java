@@ -5,7 +5,7 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPublication;
 import dev.starling.internal.srp.SrpMachine;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
@@ -153,7 +153,8 @@ final class KeyRotations {
 
     private Publication publish(Own rotation) {
         long token = peer.nextToken();
-        Publication publication = Linger.exempt(peer.publish(token, rotation.retired, OPTIONS, rotation.message));
+        InternalPublication publication = peer.publish(token, rotation.retired, OPTIONS, rotation.message);
+        publication.exempt();
         rotation.token = token;
         return publication;
     }

@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.WaitPoint;
-import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalPublication;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpEvent;
 import dev.starling.peer.GroupResponse;
@@ -29,7 +29,7 @@ final class PendingCommands {
     private static final int STREAMS_MAX = 65_536;
 
     /** The implementation of {@link Publication}. */
-    static final class TrackedPublication implements Publication, Linger.Exemptible {
+    static final class TrackedPublication implements InternalPublication {
         private final SrpHost peer;
         private final long token;
         private final ClusterKeys keys;

@@ -21,6 +21,7 @@ import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.GroupService;
 import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.host.spi.InternalPublication;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.srp.NatType;
 import dev.starling.internal.srp.SrpCommand;
@@ -36,7 +37,6 @@ import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
-import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.DatagramJob;
@@ -381,7 +381,7 @@ final class SrpHost implements GroupService {
     }
 
     /** Queues a publication, or throws if the protocol could not take it. */
-    Publication publish(long token, ClusterKeys keys, PublishOptions how, Bytes message) {
+    InternalPublication publish(long token, ClusterKeys keys, PublishOptions how, Bytes message) {
         SrpConfig.Limits limits = options.srp().limits();
         long most = Math.min(limits.fragments(), limits.cacheBytes() / SrpPacket.MESSAGE_MAX);
         if (SrpMachine.packetsOf(keys, message.length()) > most) {

@@ -54,11 +54,6 @@ public final class Linger {
         }
     }
 
-    /** An item whose expiry the close of its peer would otherwise report. */
-    public interface Exemptible {
-        void exempt();
-    }
-
     private record Entry(String item, String place, Backlog backlog) {}
 
     /** The longest wait without progress. It includes joining the network from behind a NAT. */
@@ -93,14 +88,6 @@ public final class Linger {
     /** Returns an instance for a host without a peer, which neither waits nor logs. */
     public static Linger detached() {
         return new Linger(() -> false, time -> {}, ProblemLog.silent(), () -> true);
-    }
-
-    /** Keeps the expiry of an item from failing a close, because the caller sends its content again. Returns the item. */
-    public static <T> T exempt(T item) {
-        if (item instanceof Exemptible exemptible) {
-            exemptible.exempt();
-        }
-        return item;
     }
 
     /** Returns whether the calling thread may wait for a backlog, which an event loop must not. */
