@@ -41,7 +41,6 @@ module dev.starling.host {
             dev.starling.store,
             dev.starling.tunnels;
     exports dev.starling.internal.host.faults to
-            dev.starling.documents,
             dev.starling.junit,
             dev.starling.simulator;
     exports dev.starling.internal.host.flow to

@@ -5,10 +5,10 @@ import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.crypto.PasswordSeal;
 import dev.starling.internal.core.crypto.simulation.ResultCache;
-import dev.starling.internal.host.faults.SimulatedLoop;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.LinkLoop;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -24,9 +24,9 @@ record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
     /** Key derivation is slow, and all peers and seeds of a simulated test open the same documents. */
     private static final ResultCache<DocumentKeys> SIMULATED = new ResultCache<>(4096);
 
-    /** Derives the keys for the peer with the given event loop. The keys of a real peer are never cached. */
-    static DocumentKeys of(LinkLoop loop, String name, String secret) {
-        if (!(loop instanceof SimulatedLoop)) {
+    /** Derives the keys for a host. The keys of a real peer are never cached. */
+    static DocumentKeys of(ProtocolHost host, String name, String secret) {
+        if (!InternalHost.of(host).isSimulated()) {
             return derive(name, secret);
         }
         byte[] arguments = Bytes.utf8(name.length() + ":" + name + secret).backingArray();

@@ -192,11 +192,11 @@ public final class Documents {
             throw new IllegalArgumentException("the secret of the document \"" + name + "\" is empty. Pass a secret, or"
                     + " call Documents.openPublic to admit every peer that knows the name");
         }
-        return DocumentKeys.of(host.eventLoop(), name, secret);
+        return DocumentKeys.of(host, name, secret);
     }
 
     private DocumentKeys publicKeys(String name) {
-        return DocumentKeys.of(host.eventLoop(), Objects.requireNonNull(name, "name"), "");
+        return DocumentKeys.of(host, Objects.requireNonNull(name, "name"), "");
     }
 
     private OpenDocument open(DocumentKeys keys) {

@@ -1,6 +1,6 @@
 package dev.starling.junit;
 
-import dev.starling.internal.host.faults.SimulatedLoop.Outcome;
+import dev.starling.internal.host.faults.StreamFaults.Outcome;
 import dev.starling.internal.simulator.step.Step;
 import dev.starling.internal.simulator.step.StepListener;
 import java.util.EnumMap;

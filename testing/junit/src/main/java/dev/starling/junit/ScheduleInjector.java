@@ -1,6 +1,6 @@
 package dev.starling.junit;
 
-import dev.starling.internal.host.faults.SimulatedLoop.Outcome;
+import dev.starling.internal.host.faults.StreamFaults.Outcome;
 import dev.starling.internal.junit.threads.ThreadScope;
 import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.handler.SimHandler;

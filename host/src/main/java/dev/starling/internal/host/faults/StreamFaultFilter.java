@@ -1,7 +1,7 @@
 package dev.starling.internal.host.faults;
 
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.faults.SimulatedLoop.StreamStep;
+import dev.starling.internal.host.faults.StreamFaults.StreamStep;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import java.util.HashMap;
@@ -14,7 +14,7 @@ public final class StreamFaultFilter {
     private static final String RESET = CloseCode.RESET.code;
     private static final String REASON = "a simulated fault has reset it";
 
-    private final SimulatedLoop faults;
+    private final StreamFaults faults;
     private final Consumer<ConnectionInput> later;
     private final Consumer<ConnectionOutput> perform;
     private final BiConsumer<String, String> abort;
@@ -28,7 +28,7 @@ public final class StreamFaultFilter {
      * @param abort ends the connection with a code and a reason
      */
     public StreamFaultFilter(
-            SimulatedLoop faults,
+            StreamFaults faults,
             Consumer<ConnectionInput> later,
             Consumer<ConnectionOutput> perform,
             BiConsumer<String, String> abort) {
@@ -72,8 +72,7 @@ public final class StreamFaultFilter {
 
     private boolean fails(StreamStep step, long stream) {
         String protocol = protocols.get(stream);
-        SimulatedLoop.Outcome outcome =
-                protocol == null ? SimulatedLoop.Outcome.PROCEED : faults.attempt(step, protocol);
+        StreamFaults.Outcome outcome = protocol == null ? StreamFaults.Outcome.PROCEED : faults.attempt(step, protocol);
         switch (outcome) {
             case PROCEED -> {}
             case FAIL -> {
@@ -83,6 +82,6 @@ public final class StreamFaultFilter {
             }
             case FAIL_WITH_CONNECTION -> abort.accept(RESET, REASON);
         }
-        return outcome != SimulatedLoop.Outcome.PROCEED;
+        return outcome != StreamFaults.Outcome.PROCEED;
     }
 }

@@ -2,7 +2,6 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.driver.LazyQueue;
-import dev.starling.internal.host.faults.SimulatedLoop;
 import dev.starling.internal.host.faults.StreamFaultFilter;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.PendingStreamOpens.OpenRequest;
@@ -64,9 +63,9 @@ final class ConnectionStreams {
                 host::reached);
         usage = new UsageReporter(connection.loop(), useChanged);
         idleSinceNs = connection.loop().nowNs();
-        faults = connection.loop() instanceof SimulatedLoop simulated && simulated.isActive()
-                ? new StreamFaultFilter(simulated, later, connection::out, connection::abort)
-                : null;
+        faults = host.streamFaults()
+                .map(simulated -> new StreamFaultFilter(simulated, later, connection::out, connection::abort))
+                .orElse(null);
     }
 
     /** Returns whether a simulation has failed the step that this output stands for. */

@@ -92,6 +92,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public boolean isSimulated() {
+        return links.world().isSimulated();
+    }
+
+    @Override
     public Linger linger() {
         return host.options().linger();
     }

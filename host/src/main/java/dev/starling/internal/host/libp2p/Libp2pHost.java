@@ -11,6 +11,7 @@ import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.ObservedDriver;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
+import dev.starling.internal.host.faults.StreamFaults;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.identify.LocalIdentifyInfo;
@@ -269,6 +270,10 @@ public final class Libp2pHost implements AutoCloseable {
 
     List<MappableSocket> mappableSockets() {
         return options.mappableSockets();
+    }
+
+    Optional<StreamFaults> streamFaults() {
+        return links.world().streamFaults();
     }
 
     HostAddresses hostAddresses() {

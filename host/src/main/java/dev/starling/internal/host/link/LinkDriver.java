@@ -3,6 +3,7 @@ package dev.starling.internal.host.link;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.faults.StreamFaults;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.transport.ConnectionTransport;
@@ -147,6 +148,16 @@ public interface LinkDriver extends Transport, TimedFetcher, AutoCloseable {
     /** Returns the one address to which the peer's sockets are bound, if there is one. */
     default ListenIp listenIp() {
         return ListenIp.NONE;
+    }
+
+    /** Returns whether this world is a simulation. */
+    default boolean isSimulated() {
+        return false;
+    }
+
+    /** Returns the faults for the streams of a new connection, if a test follows the steps of this peer. */
+    default Optional<StreamFaults> streamFaults() {
+        return Optional.empty();
     }
 
     /** Returns the memory limits of the driver's owner. */

@@ -59,6 +59,9 @@ public interface InternalHost extends ProtocolHost {
 
     HeapBudgets budgets();
 
+    /** Returns whether the host runs in a simulation. */
+    boolean isSimulated();
+
     Linger linger();
 
     InFlight inFlight();

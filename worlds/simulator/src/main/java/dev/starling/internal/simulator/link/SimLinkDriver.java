@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.CloseCode;
+import dev.starling.internal.host.faults.StreamFaults;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -204,6 +206,27 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
         return listen(
                 new TransportAddress(local, TransportAddress.Kind.WEB_SOCKET).multiaddr(),
                 link -> SimTextConnection.serve(link, server));
+    }
+
+    @Override
+    public boolean isSimulated() {
+        return true;
+    }
+
+    @Override
+    public Optional<StreamFaults> streamFaults() {
+        SimProcess process = environment.process();
+        return process == null || process.listener() == null
+                ? Optional.empty()
+                : Optional.of((step, protocol) -> process.report(stepOf(step), protocol));
+    }
+
+    private static Step stepOf(StreamFaults.StreamStep step) {
+        return switch (step) {
+            case OPEN -> Step.OPEN;
+            case HANDLER -> Step.HANDLER;
+            case MESSAGE -> Step.MESSAGE;
+        };
     }
 
     @Override

@@ -1,14 +1,13 @@
 package dev.starling.internal.simulator.link;
 
 import dev.starling.core.Env;
-import dev.starling.internal.host.faults.SimulatedLoop;
 import dev.starling.internal.simulator.handler.SimHandler;
-import dev.starling.internal.simulator.step.Step;
 import dev.starling.internal.simulator.time.HostClock;
 import dev.starling.internal.simulator.time.SimEvent;
 import dev.starling.internal.simulator.time.SimProcess;
 import dev.starling.internal.simulator.time.VirtualTime;
 import dev.starling.peer.protocol.LinkHandler;
+import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One event loop of a simulated peer, which runs on the simulator's queue and has its own random stream. If a peer has
  * several loops, tasks submitted from one to another get a random delay.
  */
-public final class SimLinkLoop implements SimulatedLoop {
+public final class SimLinkLoop implements LinkLoop {
     private final VirtualTime time;
     private final @Nullable SimProcess process;
     private final RandomGenerator random;
@@ -117,21 +116,6 @@ public final class SimLinkLoop implements SimulatedLoop {
         public void closed(String code, String reason) {
             run(() -> user.closed(code, reason));
         }
-    }
-
-    @Override
-    public boolean isActive() {
-        return process != null && process.listener() != null;
-    }
-
-    @Override
-    public Outcome attempt(StreamStep step, String protocol) {
-        Step reported = switch (step) {
-            case OPEN -> Step.OPEN;
-            case HANDLER -> Step.HANDLER;
-            case MESSAGE -> Step.MESSAGE;
-        };
-        return process == null ? Outcome.PROCEED : process.report(reported, protocol);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.starling.internal.simulator.step;
 
-import dev.starling.internal.host.faults.SimulatedLoop.Outcome;
+import dev.starling.internal.host.faults.StreamFaults.Outcome;
 
 /** Follows one process. It does not change the run unless it causes a fault. */
 public interface StepListener {

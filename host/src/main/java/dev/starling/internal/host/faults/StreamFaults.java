@@ -1,9 +1,7 @@
 package dev.starling.internal.host.faults;
 
-import dev.starling.peer.protocol.LinkLoop;
-
-/** The event loop of a simulated peer, which decides whether a step of a stream fails. Call these methods on that loop. */
-public interface SimulatedLoop extends LinkLoop {
+/** Decides whether a step of a simulated peer's stream fails. It is called on the event loop of the stream's connection. */
+public interface StreamFaults {
     /** The steps of a stream that can fail. */
     enum StreamStep {
         /** An outbound stream is about to reach the code that has requested it. */
@@ -20,9 +18,6 @@ public interface SimulatedLoop extends LinkLoop {
         FAIL,
         FAIL_WITH_CONNECTION
     }
-
-    /** Returns whether a test follows the steps of this peer. */
-    boolean isActive();
 
     Outcome attempt(StreamStep step, String protocol);
 }
