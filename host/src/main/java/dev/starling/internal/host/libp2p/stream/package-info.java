@@ -1,4 +1,4 @@
-/** The parts that ordinary and resumable streams share, including their buffers. */
+/** The parts that blocking, resumable and machine streams share, including their buffers. */
 @NullMarked
 package dev.starling.internal.host.libp2p.stream;
 
