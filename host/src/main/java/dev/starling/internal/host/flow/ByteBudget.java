@@ -1,11 +1,10 @@
 package dev.starling.internal.host.flow;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limit on the memory that many holders use together. Optional memory, such as a read-ahead, is a {@link Lease}, which can be
@@ -50,7 +49,7 @@ public final class ByteBudget {
      * @param evict schedules the abort of the holder. It is called at most once, on the thread of any holder, which may hold its own locks
      */
     public Backlog backlog(Runnable evict) {
-        return new Backlog(evict, Watcher.NONE);
+        return new Backlog(evict, null, () -> {});
     }
 
     /** Returns an empty group of backlogs. */
@@ -58,43 +57,37 @@ public final class ByteBudget {
         return new Group<>();
     }
 
-    /** Follows a backlog's place in the order of eviction, under the budget's lock. */
-    private interface Watcher {
-        Watcher NONE = (backlog, queued) -> {};
-
-        void changed(Backlog backlog, boolean queued);
-    }
-
-    /** The backlogs of one owner, such as a host, with their holders. */
+    /** The backlogs of one owner, such as a host. It searches the budget's queue, because a second one would slow every update. */
     public final class Group<T> {
-        /** The part of {@link #backlogs} that belongs to this group, in the same order. */
-        private final Map<Backlog, T> holders = new LinkedHashMap<>();
+        /** The result of the current call of {@link #holders}. The budget's lock guards it. */
+        private final List<T> found = new ArrayList<>();
 
         private Group() {}
 
         /** Like {@link ByteBudget#backlog}, for a member of this group. */
         public Backlog backlog(T holder, Runnable evict) {
-            return new Backlog(evict, (backlog, queued) -> {
-                if (queued) {
-                    holders.put(backlog, holder);
-                } else {
-                    holders.remove(backlog);
-                }
-            });
+            return new Backlog(evict, this, () -> found.add(holder));
         }
 
         /** Returns the holders whose backlog is not empty, starting with the one that has been stalled longest. */
         public List<T> holders() {
             synchronized (ByteBudget.this) {
-                return List.copyOf(holders.values());
+                members().forEach(backlog -> backlog.listHolder.run());
+                List<T> holders = List.copyOf(found);
+                found.clear();
+                return holders;
             }
         }
 
         /** Closes the backlogs that are not empty, without evicting them. */
         public void forget() {
             synchronized (ByteBudget.this) {
-                List.copyOf(holders.keySet()).forEach(Backlog::close);
+                members().forEach(Backlog::close);
             }
+        }
+
+        private List<Backlog> members() {
+            return backlogs.stream().filter(backlog -> equals(backlog.group)).toList();
         }
     }
 
@@ -150,13 +143,17 @@ public final class ByteBudget {
     /** Data that waits for a reader. */
     public final class Backlog implements AutoCloseable {
         private final Runnable evict;
-        private final Watcher watcher;
+        private final @Nullable Group<?> group;
+        /** Adds the holder, with its type, to the result of its group's search. */
+        private final Runnable listHolder;
+
         private volatile long bytes;
         private volatile boolean closed;
 
-        private Backlog(Runnable evict, Watcher watcher) {
+        private Backlog(Runnable evict, @Nullable Group<?> group, Runnable listHolder) {
             this.evict = evict;
-            this.watcher = watcher;
+            this.group = group;
+            this.listHolder = listHolder;
         }
 
         /** Records the size, and evicts backlogs, possibly this one, while the total exceeds the limit. */
@@ -180,30 +177,19 @@ public final class ByteBudget {
         public void progressed() {
             if (bytes > 0) {
                 synchronized (ByteBudget.this) {
-                    if (dequeue()) {
-                        enqueue();
+                    if (backlogs.remove(this)) {
+                        backlogs.add(this);
                     }
                 }
             }
         }
 
-        private void enqueue() {
-            if (backlogs.add(this)) {
-                watcher.changed(this, true);
-            }
-        }
-
-        private boolean dequeue() {
-            watcher.changed(this, false);
-            return backlogs.remove(this);
-        }
-
         private void set(long counted) {
             if (counted < bytes) {
-                dequeue();
+                backlogs.remove(this);
             }
             if (counted > 0) {
-                enqueue();
+                backlogs.add(this);
             }
             usedBytes += counted - bytes;
             bytes = counted;
