@@ -365,7 +365,7 @@ class HostWavesTest {
                         dht.stopProviding(content);
                     }
                 }),
-                "internal.host.store.MemoryProtocolStore");
+                "internal.host.spi.MemoryProtocolStore");
         assertReached(first, "dht-store");
     }
 
