@@ -163,6 +163,13 @@ class HostWavesTest {
                 options.swarm(swarm -> swarm.connections(swarm.connections().limits(10, 2, 8))));
         server.handle(ECHO, this::echo);
         List<Peer> clients = IntStream.range(0, 4).mapToObj(i -> waves.peer()).toList();
+        List<String> caches = new ArrayList<>(List.of("reach.AutoNatClient$AddressState reachedFrom"));
+        if (address.equals(TCP)) {
+            // These clients try QUIC only now and then, so each wave can be the first to use a counter or a pooled
+            // chunk.
+            caches.addAll(
+                    List.of("internal.host.quic.TransportCounters values", "internal.quic.stream.ChunkPool free"));
+        }
         waves.run(
                 wave -> {
                     waves.atOnce(
@@ -182,7 +189,7 @@ class HostWavesTest {
                             .isZero();
                     use(connect(clients.getLast(), server, address).open(TIMEOUT, ECHO), 0);
                 },
-                "reach.AutoNatClient$AddressState reachedFrom");
+                caches.toArray(String[]::new));
         assertReached(server, "inbound-connections");
     }
 
