@@ -2,9 +2,9 @@ package dev.starling.internal.store.state;
 
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.host.platform.Renames;
-import dev.starling.internal.host.store.VirtualDisk;
 import dev.starling.internal.host.store.LogFile;
 import dev.starling.internal.host.store.LogFolder;
+import dev.starling.internal.host.store.VirtualDisk;
 import dev.starling.internal.store.disk.FileErrors;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.OwnerOnly;
