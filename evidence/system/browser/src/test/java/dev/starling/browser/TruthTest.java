@@ -41,7 +41,7 @@ final class TruthTest {
                 whole: false
                 links: {latency: 60ms 250ms, loss: 10%, nat: srp-30, kbit-per-second: 2000}
                 event:
-                  - {at: 500ms, do: publish 0 through it all}
+                  - {at: 500ms, do: publish 0 through it all, expect: {received: 7}}
                 """);
         Path recording = folder.resolve("run.jsonl");
         Terminal.output("testbed", "run", scenario.toString(), "--simulated", "--record", recording.toString());
