@@ -110,6 +110,16 @@ final class ConnectMachineTest implements ConnectMachine.Host, Env<ConnectOutput
     }
 
     @Test
+    void an_unanswered_name_is_resolved_again_with_the_remaining_time() {
+        start(to(NAME).with(Option.TRUSTED));
+        nowNs = 10 * SECOND;
+        feed(new ConnectInput.NamesResolved(1, List.of("no answer"), /* unanswered= */ true));
+        feed(new ConnectInput.Unreachable(2, "no address is known", List.of()));
+        assertThat(tickWhenDue())
+                .containsExactly(new ConnectOutput.Resolve(3, List.of(NAME), TIMEOUT_NS - 11 * SECOND));
+    }
+
+    @Test
     void a_refusal_ends_the_request_at_once() {
         start(to(ADDRESS).with(Option.TRUSTED));
         assertFailure(failLastDial(CloseCode.REFUSED), "it was refused");
