@@ -9,6 +9,8 @@ import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
 import dev.starling.reach.RelayService;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The wait for a direct connection between two hosts behind NATs that have met through a relay. */
 final class DirectWaitTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String SINK = "/sink/1.0.0";
 
     private final SimulatedWorld world = SimulatedWorld.seeded(5).latency(Duration.ofMillis(25), Duration.ofMillis(25));
     private final Peer relay = world.peer(options -> options.srp(false)
@@ -64,6 +67,26 @@ final class DirectWaitTest {
         });
         assertThat(DirectConnections.await(caller, first, TIMEOUT).relayed()).isFalse();
         assertThat(world.elapsed()).isEqualTo(opened.getFirst());
+    }
+
+    @Test
+    void the_wait_ends_when_a_silent_direct_connection_responds_again() {
+        Connection first = meet(NatKind.PRC);
+        Connection direct = DirectConnections.await(caller, first, TIMEOUT);
+        called.handle(SINK, stream -> stream.readExactly(1));
+        ProtocolHost host = ProtocolHost.of(caller);
+        try (Stream stream = direct.open(TIMEOUT, SINK)) {
+            // A replacement through the relay would also wake the caller.
+            world.host(relay).disconnect(Duration.ofSeconds(20));
+            world.run(Duration.ofSeconds(2));
+            world.host(called).blockTo(world.host(caller), Duration.ofSeconds(2));
+            stream.write(new byte[1]);
+            assertThat(world.runUntil(() -> !DirectConnections.exist(host, called.peerId()), TIMEOUT))
+                    .isTrue();
+            Duration end = world.elapsed().plusSeconds(5);
+            assertThat(DirectConnections.await(caller, first, TIMEOUT)).isSameAs(direct);
+            assertThat(world.elapsed()).isLessThan(end);
+        }
     }
 
     @Test
