@@ -334,7 +334,7 @@ public final class FileJournal implements Journal {
         }
         if (length == 0) {
             if (!frames.isEmpty()) {
-                replaceFile(frames);
+                createFile(frames);
             }
             return;
         }
@@ -357,6 +357,21 @@ public final class FileJournal implements Journal {
             length = log.length();
         }
         cover();
+    }
+
+    private void createFile(List<Frame> frames) throws IOException {
+        try {
+            replaceFile(frames);
+        } catch (IOException e) {
+            // The file may already contain the frames. They are still queued, so an append would repeat them.
+            lock.lock();
+            try {
+                replacing |= !unread;
+            } finally {
+                lock.unlock();
+            }
+            throw e;
+        }
     }
 
     /** Handles a file that another program has cut while it was in use. The user still has the content. */

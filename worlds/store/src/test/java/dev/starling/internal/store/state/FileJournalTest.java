@@ -207,6 +207,29 @@ class FileJournalTest {
     }
 
     @Test
+    void the_first_entry_is_stored_once_whichever_step_of_its_write_fails() throws IOException {
+        boolean failed = true;
+        for (int operations = 0; failed; operations++) {
+            FaultyFolder disk = new FaultyFolder(new SplittableRandom(operations));
+            FileJournal journal = open(disk);
+            journal.append(FIRST);
+            disk.failAfter(operations);
+            try {
+                journal.write();
+                failed = false;
+            } catch (IOException e) {
+                assertThat(journal.entries()).containsExactly(FIRST);
+            }
+            disk.failAfter(Long.MAX_VALUE);
+            journal.append(SECOND);
+            journal.write();
+            disk.powerFailure();
+            assertThat(open(disk).entries()).containsExactly(FIRST, SECOND);
+        }
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
     void an_append_that_was_cut_off_at_any_byte_is_discarded_without_a_warning() throws IOException {
         byte[] whole = encode(List.of(FIRST, SECOND));
         for (int length = encode(List.of(FIRST)).length; length < whole.length; length++) {
