@@ -8,10 +8,12 @@ final class DtlsException extends Exception {
     static final int HANDSHAKE_FAILURE = 40;
     static final int BAD_CERTIFICATE = 42;
     static final int UNSUPPORTED_CERTIFICATE = 43;
+    static final int CERTIFICATE_UNKNOWN = 46;
     static final int ILLEGAL_PARAMETER = 47;
     static final int DECODE_ERROR = 50;
     static final int DECRYPT_ERROR = 51;
     static final int PROTOCOL_VERSION = 70;
+    static final int INTERNAL_ERROR = 80;
     static final int NO_RENEGOTIATION = 100;
     static final int UNSUPPORTED_EXTENSION = 110;
 
@@ -46,10 +48,12 @@ final class DtlsException extends Exception {
             case HANDSHAKE_FAILURE -> "handshake_failure";
             case BAD_CERTIFICATE -> "bad_certificate";
             case UNSUPPORTED_CERTIFICATE -> "unsupported_certificate";
+            case CERTIFICATE_UNKNOWN -> "certificate_unknown";
             case ILLEGAL_PARAMETER -> "illegal_parameter";
             case DECODE_ERROR -> "decode_error";
             case DECRYPT_ERROR -> "decrypt_error";
             case PROTOCOL_VERSION -> "protocol_version";
+            case INTERNAL_ERROR -> "internal_error";
             case UNSUPPORTED_EXTENSION -> "unsupported_extension";
             default -> "number " + alert;
         };

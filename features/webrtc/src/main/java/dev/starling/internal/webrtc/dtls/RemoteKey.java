@@ -28,7 +28,10 @@ record RemoteKey(PublicKey key, int scheme) {
             DerReader algorithm = enter(enter(reader(info)));
             oid = Bytes.wrap(algorithm.element(algorithm.nextTag()));
         } catch (IllegalArgumentException e) {
-            throw DtlsException.malformed("the remote certificate is not in DER: " + e.getMessage());
+            throw new DtlsException(
+                    DtlsException.BAD_CERTIFICATE,
+                    "dtls-malformed",
+                    "the remote certificate is not in DER: " + e.getMessage());
         }
         boolean ecdsa = oid.equals(EC_OID);
         if (!ecdsa && !oid.equals(RSA_OID)) {

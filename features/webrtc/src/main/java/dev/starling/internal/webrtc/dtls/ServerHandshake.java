@@ -62,7 +62,7 @@ final class ServerHandshake extends Handshake {
         if (version > RecordLayer.DTLS_1_2) {
             throw unsupportedVersion(version);
         }
-        if (versions != null && !versions.vector(1).numbers(2).contains(RecordLayer.DTLS_1_2)) {
+        if (versions != null && !versions.lastVector(1).numbers(2).contains(RecordLayer.DTLS_1_2)) {
             throw new DtlsException(
                     DtlsException.PROTOCOL_VERSION,
                     "dtls-unsupported",
@@ -91,7 +91,16 @@ final class ServerHandshake extends Handshake {
     }
 
     private static List<Integer> codes(@Nullable StructReader extension) throws DtlsException {
-        return extension == null ? List.of() : extension.vector(2).numbers(2);
+        return extension == null ? List.of() : extension.lastVector(2).numbers(2);
+    }
+
+    private static List<Integer> srtpProfiles(@Nullable StructReader extension) throws DtlsException {
+        if (extension == null) {
+            return List.of();
+        }
+        List<Integer> profiles = extension.vector(2).numbers(2);
+        extension.lastVector(1); // The master key identifier.
+        return profiles;
     }
 
     private static int selectGroup(@Nullable StructReader extension) throws DtlsException {
@@ -114,7 +123,7 @@ final class ServerHandshake extends Handshake {
             extensions.number(2, EC_POINT_FORMATS).opaque(2, new byte[] {1, 0});
         }
         // No media is sent, so any profile will do. pion closes a connection for which none was negotiated.
-        List<Integer> profiles = codes(offered.get(USE_SRTP));
+        List<Integer> profiles = srtpProfiles(offered.get(USE_SRTP));
         if (!profiles.isEmpty()) {
             byte[] selected = new TlsStructWriter()
                     .codes(profiles.subList(0, 1))

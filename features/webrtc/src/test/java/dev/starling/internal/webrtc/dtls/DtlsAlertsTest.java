@@ -178,6 +178,10 @@ final class DtlsAlertsTest {
             only compression           | CLIENT_HELLO        | fefd RANDOM 00 00 [c02b] 0101 [EMS SIGS]            | 40
             a long session id          | CLIENT_HELLO        | fefd RANDOM 21 RANDOM aa 00 [c02b] 0100 [EMS SIGS]  | 50
             a repeated extension       | CLIENT_HELLO        | CH [EMS EMS SIGS]                                   | 50
+            bytes after the schemes    | CLIENT_HELLO        | CH [EMS 000d[[0403] aa]]                            | 50
+            8422: bytes after groups   | CLIENT_HELLO        | CH [EMS SIGS 000a[[001d] aa]]                       | 50
+            bytes after the versions   | CLIENT_HELLO        | CH [EMS SIGS 002b[02fefd aa]]                       | 50
+            5764: no key identifier    | CLIENT_HELLO        | CH [EMS SIGS 000e[[0007]]]                          | 50
             no common scheme           | CLIENT_HELLO        | CH [EMS 000d[[0203]]]                               | 40
             7627: no extension         | CLIENT_HELLO        | CH [SIGS]                                           | 40
             7627: content              | CLIENT_HELLO        | CH [0017[aa] SIGS]                                  | 50
@@ -202,7 +206,8 @@ final class DtlsAlertsTest {
             a wrong signature          | SERVER_KEY_EXCHANGE | 03 001d 20 RANDOM 0403 [aa]                         | 51
             no scheme for our key      | CERTIFICATE_REQUEST | 0140 [0401] []                                      | 40
             no client certificate      | CLIENT_CERTIFICATE  | 00[]                                                | 40
-            a malformed certificate    | CLIENT_CERTIFICATE  | 00[00[aa]]                                          | 50
+            a malformed certificate    | CLIENT_CERTIFICATE  | 00[00[aa]]                                          | 42
+            a truncated chain          | CLIENT_CERTIFICATE  | 00[000002aa]                                        | 50
             an Ed25519 key             | CLIENT_CERTIFICATE  | 00[00[3015 3013 0500 0500 0500 0500 0500 3007 3005 06032b6570]] | 43
             8422: an invalid point     | CLIENT_KEY_EXCHANGE | 01aa                                                | 47
             an unrequested scheme      | CERTIFICATE_VERIFY  | 0203 [aa]                                           | 47
@@ -333,6 +338,14 @@ final class DtlsAlertsTest {
         session.sendSealed(RecordLayer.APPLICATION_DATA, new byte[1]);
         assertThat(session.machine.events).singleElement().asString().startsWith("dtls-alert");
         assertThat(session.alerts).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"46, certificate_unknown", "80, internal_error", "255, number 255"})
+    void the_reason_names_the_alert_of_the_remote_peer(int description, String name) throws DtlsException {
+        Session session = Session.secured(true);
+        session.sendSealed(RecordLayer.ALERT, new byte[] {2, (byte) description});
+        assertThat(session.machine.events).singleElement().asString().endsWith(name);
     }
 
     @Test

@@ -36,9 +36,9 @@ class RemoteKeyTest {
     void a_truncated_certificate_is_malformed() {
         String whole = certificate(EC_KEY);
         for (int end = 0; end < whole.length(); end += 2) {
-            assertAlert(whole.substring(0, end), DtlsException.DECODE_ERROR);
+            assertAlert(whole.substring(0, end), DtlsException.BAD_CERTIFICATE);
         }
-        assertAlert(certificate(""), DtlsException.DECODE_ERROR);
+        assertAlert(certificate(""), DtlsException.BAD_CERTIFICATE);
     }
 
     @Test
