@@ -110,7 +110,10 @@ public abstract class TransportConnection {
     /** Starts to send what the inputs since the last call have produced. */
     public final void flush() {
         transmit();
-        finishIfSent();
+        // Received data causes a flush too, and must not extend the time of a peer that does not read.
+        if (closeTimer == null || !hasUnsentBytes()) {
+            finishIfSent();
+        }
     }
 
     /** Closes the connection once the following {@link #flush} has sent everything. Call this after {@link ConnectionOutput.Closed}. */
@@ -192,7 +195,7 @@ public abstract class TransportConnection {
         return env.refreshTime();
     }
 
-    /** Continues after {@link #finish}, and limits the time for which the remote peer may read and close. */
+    /** Continues after {@link #finish}, and restarts the time for which the remote peer may read and close. */
     protected final void finishIfSent() {
         if (!finishing || closeSent) {
             return;
