@@ -3,6 +3,7 @@ package dev.starling.internal.host.flow;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public final class ByteBudget {
      * @param evict schedules the abort of the holder. It is called at most once, on the thread of any holder, which may hold its own locks
      */
     public Backlog backlog(Runnable evict) {
-        return new Backlog(evict, null, () -> {});
+        return new Backlog(evict, null, null);
     }
 
     /** Returns an empty group of backlogs. */
@@ -59,23 +60,20 @@ public final class ByteBudget {
 
     /** The backlogs of one owner, such as a host. It searches the budget's queue, because a second one would slow every update. */
     public final class Group<T> {
-        /** The result of the current call of {@link #holders}. The budget's lock guards it. */
-        private final List<T> found = new ArrayList<>();
-
         private Group() {}
 
         /** Like {@link ByteBudget#backlog}, for a member of this group. */
         public Backlog backlog(T holder, Runnable evict) {
-            return new Backlog(evict, this, () -> found.add(holder));
+            return new Backlog(evict, this, holder);
         }
 
         /** Returns the holders whose backlog is not empty, starting with the one that has been stalled longest. */
+        @SuppressWarnings("unchecked") // Only this group creates its members, each with a T.
         public List<T> holders() {
             synchronized (ByteBudget.this) {
-                members().forEach(backlog -> backlog.listHolder.run());
-                List<T> holders = List.copyOf(found);
-                found.clear();
-                return holders;
+                return members().stream()
+                        .map(member -> (T) Objects.requireNonNull(member.holder))
+                        .toList();
             }
         }
 
@@ -144,16 +142,15 @@ public final class ByteBudget {
     public final class Backlog implements AutoCloseable {
         private final Runnable evict;
         private final @Nullable Group<?> group;
-        /** Adds the holder, with its type, to the result of its group's search. */
-        private final Runnable listHolder;
+        private final @Nullable Object holder;
 
         private volatile long bytes;
         private volatile boolean closed;
 
-        private Backlog(Runnable evict, @Nullable Group<?> group, Runnable listHolder) {
+        private Backlog(Runnable evict, @Nullable Group<?> group, @Nullable Object holder) {
             this.evict = evict;
             this.group = group;
-            this.listHolder = listHolder;
+            this.holder = holder;
         }
 
         /** Records the size, and evicts backlogs, possibly this one, while the total exceeds the limit. */
