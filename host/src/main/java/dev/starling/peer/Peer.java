@@ -5,6 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -274,6 +275,9 @@ public interface Peer extends AutoCloseable {
      * @param protect whether the peer's connections are exempt from trimming
      */
     void tag(PeerId peer, String name, int value, boolean protect);
+
+    /** Returns this peer's libp2p host, starting it if necessary. It is for authors of protocols and transports. */
+    ProtocolHost protocolHost();
 
     /**
      * Returns a snapshot of this peer's counters, SRP links and message cache. Blocks briefly while it consults the

@@ -21,4 +21,10 @@ public interface OpenedStream {
 
     /** Aborts the stream in both directions. */
     void reset();
+
+    /**
+     * Declares that the stream carries another connection, as that of a {@link StreamLink} does. A graceful close of the stream's connection
+     * then waits for the stream to end. A decorator should pass this call on.
+     */
+    default void markAsLink() {}
 }

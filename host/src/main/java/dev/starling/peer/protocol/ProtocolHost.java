@@ -4,7 +4,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -25,13 +24,9 @@ import java.util.function.ToIntFunction;
  * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface ProtocolHost {
-    /**
-     * Returns the libp2p host of a peer, starting it if necessary.
-     *
-     * @throws PeerException with {@code UNSUPPORTED} if the peer was not opened by a world
-     */
+    /** Returns the libp2p host of a peer, starting it if necessary. */
     static ProtocolHost of(Peer peer) {
-        return InternalPeer.of(peer).protocolHost();
+        return peer.protocolHost();
     }
 
     /**

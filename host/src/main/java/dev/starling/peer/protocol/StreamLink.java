@@ -1,7 +1,6 @@
 package dev.starling.peer.protocol;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.spi.InternalOpenedStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     @Override
     public void opened(OpenedStream opened) {
         stream = opened;
-        InternalOpenedStream.find(opened).ifPresent(InternalOpenedStream::markAsLink);
+        opened.markAsLink();
     }
 
     @Override

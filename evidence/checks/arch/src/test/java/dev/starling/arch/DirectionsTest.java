@@ -40,6 +40,11 @@ final class DirectionsTest {
         Rules.noCycles(House.ROOT, Modules.EXPORTED).check(House.MAIN);
     }
 
+    @Test
+    void the_interfaces_of_a_peer_do_not_depend_on_their_implementation() {
+        Rules.interfacesDoNotSeeTheHost(House.ROOT).check(House.MAIN);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"NET", "SIM"})
     void programs_meet_each_world_in_one_class(Layer world) {

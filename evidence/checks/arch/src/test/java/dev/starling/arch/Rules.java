@@ -1,6 +1,7 @@
 package dev.starling.arch;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -152,7 +153,7 @@ final class Rules {
      * ignores the dependencies on the public packages of the same module. Between modules, Maven allows no cycle.
      *
      * <p>{@code peer.protocol} has the extension points of {@code peer}, which take its types and which its options accept, so the rule ignores their
-     * dependencies on {@code peer}. {@code ProtocolHost.of} is its way into the implementation.
+     * dependencies on {@code peer}.
      */
     static ArchRule noCycles(String root, Set<String> exported) {
         return slices().matching(root + ".(**)")
@@ -167,6 +168,16 @@ final class Rules {
                         JavaClass.Predicates.resideInAPackage(root + ".peer.protocol"),
                         JavaClass.Predicates.resideInAPackage(root + ".peer"))
                 .allowEmptyShould(true);
+    }
+
+    /** The host implements the interfaces of {@code peer} and its extension points, so they must not name the host's code. */
+    static ArchRule interfacesDoNotSeeTheHost(String root) {
+        return noClasses()
+                .that()
+                .resideInAPackage(root + ".peer..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(root + ".internal.host..");
     }
 
     private static DescribedPredicate<JavaClass> areIn(Set<Layer> layers, String root) {

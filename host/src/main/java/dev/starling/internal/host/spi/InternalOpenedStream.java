@@ -3,7 +3,6 @@ package dev.starling.internal.host.spi;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.OpenedStream;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /** The parts of a protocol's stream that Starling's own protocols use. Use it only on the connection's event loop. */
 public interface InternalOpenedStream extends OpenedStream {
@@ -15,14 +14,6 @@ public interface InternalOpenedStream extends OpenedStream {
     static InternalOpenedStream of(OpenedStream stream) {
         return Internals.cast(stream, InternalOpenedStream.class);
     }
-
-    /** Like {@link #of}, for a stream that an application may have decorated. */
-    static Optional<InternalOpenedStream> find(OpenedStream stream) {
-        return Internals.find(stream, InternalOpenedStream.class);
-    }
-
-    /** Declares that the stream carries another connection, which closes on its own. A graceful close waits for that. */
-    void markAsLink();
 
     /** Returns the multiplexer's number for the stream. */
     long number();

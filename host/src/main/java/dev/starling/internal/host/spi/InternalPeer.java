@@ -30,7 +30,7 @@ public interface InternalPeer extends Peer, DrainablePeer {
         return peer;
     }
 
-    /** Returns the peer's libp2p host, starting it if necessary. */
+    @Override
     InternalHost protocolHost();
 
     ProblemLog problems();
