@@ -1,16 +1,17 @@
 package dev.starling.reach;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.spi.InternalLink;
 import dev.starling.internal.host.transport.CircuitQuota;
+import dev.starling.peer.RelayLimit;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** A relayed link that counts its traffic against the circuit's quota. Confined to the link's event loop. */
-final class CircuitLink implements Link, InternalLink {
+final class CircuitLink implements Link {
     private final Link link;
     private final CircuitQuota quota;
 
@@ -25,8 +26,8 @@ final class CircuitLink implements Link, InternalLink {
     }
 
     @Override
-    public CircuitQuota quota() {
-        return quota;
+    public Optional<RelayLimit> relayLimit() {
+        return Optional.of(quota);
     }
 
     @Override

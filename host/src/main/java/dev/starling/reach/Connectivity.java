@@ -39,11 +39,12 @@ public final class Connectivity {
             HolePuncher puncher = new HolePuncher(observed, paths);
             relays.setAutoNat(autoNat);
             mapped.excluding(autoNat::isUnreachable);
+            InboundReachabilityCheck inboundCheck = new InboundReachabilityCheck(observed, autoNat);
             List<HostProtocol> all = new ArrayList<>(List.of(
                     observed,
                     new RelayTcpFallback(observed),
                     autoNat,
-                    new InboundReachabilityCheck(observed, autoNat),
+                    inboundCheck,
                     diagnostics,
                     new AutoNatServer(),
                     new DuplicateIdentities(),
@@ -57,8 +58,7 @@ public final class Connectivity {
                     new UdpTraversalService(paths, diagnostics)));
             if (options.outboundOnly()) {
                 // Each dial-back that a NAT blocks would hold a connection to its server until it times out.
-                all.removeIf(
-                        protocol -> protocol instanceof AutoNatClient || protocol instanceof InboundReachabilityCheck);
+                all.removeAll(List.of(autoNat, inboundCheck));
             }
             if (!options.portLease().isZero()) {
                 all.add(mapped);

@@ -4,6 +4,7 @@ import dev.starling.internal.host.libp2p.StreamExceptions;
 import dev.starling.internal.host.serving.DrainableHandler;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.libp2p.resume.ResumeCodec;
 import dev.starling.internal.libp2p.resume.ResumeMachine;
 import dev.starling.peer.Connection;
@@ -75,7 +76,7 @@ public final class ResumableStreams {
             return peer.handle(protocol, handler);
         }
         DrainableHandler drainable =
-                DrainableHandler.of(host, InternalHost.of(host).inFlight(), handler);
+                new DrainableHandler(host, InternalHost.of(host).inFlight(), handler);
         // The resumable variant comes first, so that no identify message lists only the ordinary one.
         Subscription resumable = host.add(new HostProtocol() {
             @Override
@@ -84,7 +85,7 @@ public final class ResumableStreams {
             }
         });
         try {
-            Subscription ordinary = peer.handle(protocol, drainable);
+            Subscription ordinary = InternalPeer.of(peer).handleDrainable(protocol, drainable);
             return drainable.subscription(() -> {
                 ordinary.close();
                 resumable.close();

@@ -1,9 +1,9 @@
 package dev.starling.transfer;
 
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.host.link.DetachedLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.DetachedLink;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;

@@ -2,10 +2,9 @@ package dev.starling.transfer;
 
 import dev.starling.core.Env;
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.host.link.DetachedLink;
-import dev.starling.internal.host.spi.InternalLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.DetachedLink;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
@@ -76,7 +75,7 @@ final class LinkPipe implements SocketPipe, LinkHandler {
      */
     SocketPipe detached() {
         Pending<Optional<DetachedLink>> done = host.pending();
-        link.loop().execute(() -> InternalLink.of(link).detach(done::complete));
+        link.loop().execute(() -> link.detach(done::complete));
         return done.await(MessageQueue.FOREVER)
                 .orElseThrow()
                 .<SocketPipe>map(bytes -> new DetachedPipe(host, this, bytes))

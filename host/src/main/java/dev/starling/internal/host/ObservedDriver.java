@@ -9,11 +9,6 @@ import java.util.SortedMap;
 /** Carries a peer's observers to every part that has its driver, and passes the peer's warnings to them. */
 @SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
 public record ObservedDriver(WorldDriver world, PeerObservers observers) implements WorldDriver {
-    /** Returns the driver itself if it is already wrapped. */
-    public static ObservedDriver of(WorldDriver driver) {
-        return driver instanceof ObservedDriver observed ? observed : new ObservedDriver(driver, new PeerObservers());
-    }
-
     @Override
     public DatagramDriver datagrams() {
         return world.datagrams();

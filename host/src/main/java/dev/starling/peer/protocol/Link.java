@@ -1,7 +1,10 @@
 package dev.starling.peer.protocol;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.RelayLimit;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A reliable, ordered, non-blocking byte stream to another host, such as a TCP connection. Use it only on its
@@ -57,4 +60,23 @@ public interface Link {
      * {@link LinkHandler#closed} may be.
      */
     void reading(boolean wanted);
+
+    /**
+     * Returns the limits of the circuit relay that carries this link. Only Starling's relay client creates them, so another transport
+     * keeps the default, and a decorator returns those of its link.
+     */
+    default Optional<RelayLimit> relayLimit() {
+        return Optional.empty();
+    }
+
+    /**
+     * Detaches the operating system's socket from the event loop, for bulk transfer with blocking threads. Afterwards the handler receives
+     * no more data, and the only usable method of this link is {@link #abort()}, which releases the socket.
+     *
+     * @param then called once, on the link's event loop, with the detached link; or with empty if this link cannot be
+     *     detached now, and is unchanged
+     */
+    default void detach(Consumer<Optional<DetachedLink>> then) {
+        then.accept(Optional.empty());
+    }
 }

@@ -10,7 +10,6 @@ import dev.starling.internal.host.CachingProofVerifier;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.ObservedDriver;
 import dev.starling.internal.host.WaitPoint;
-import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.faults.StreamFaults;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
@@ -97,7 +96,7 @@ public final class Libp2pHost implements AutoCloseable {
     final ByteBudget.Group<HostedStream> backlogs;
 
     /** Creates the host without listening or dialing. */
-    public Libp2pHost(HostOptions options, WorldDriver driver) {
+    public Libp2pHost(HostOptions options, ObservedDriver driver) {
         if (options.peerOptions().security().isEmpty()
                 || !SECURITY.containsAll(options.peerOptions().security())) {
             throw new PeerException(
@@ -109,7 +108,7 @@ public final class Libp2pHost implements AutoCloseable {
         security = new SecurityProtocolCache(options.peerOptions().security());
         streamShares = new StreamShares(
                 options.peerOptions().resources().system().streams().in());
-        this.driver = ObservedDriver.of(driver);
+        this.driver = driver;
         LinkDriver world = driver.links();
         budgets = world.budgets();
         backlogs = budgets.get(HeapBudgets.Use.BACKLOGS).group();

@@ -8,7 +8,7 @@ import dev.starling.internal.host.LruCache;
 import dev.starling.internal.host.PathDelay;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.Resolving;
-import dev.starling.internal.host.spi.InternalLink;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.host.transport.DialMode;
@@ -168,7 +168,7 @@ final class TransportRegistry {
 
     /** Returns an acceptor that passes each link to {@code acceptor} as a connection. */
     static LinkAcceptor upgrading(ConnectionAcceptor acceptor) {
-        return link -> UpgradedLink.upgrade(link, InternalLink.of(link).quota(), acceptor);
+        return link -> UpgradedLink.upgrade(link, link.relayLimit().map(InternalConnection::quotaOf).orElse(null), acceptor);
     }
 
     Listening listenForLinks(Multiaddr address, LinkAcceptor acceptor) {

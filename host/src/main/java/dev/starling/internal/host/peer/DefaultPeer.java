@@ -77,7 +77,7 @@ final class DefaultPeer implements InternalPeer {
     DefaultPeer(Identity identity, PeerSettings options, WorldDriver driver, GroupService.Factory groups) {
         this.identity = identity;
         this.options = options;
-        this.driver = ObservedDriver.of(driver);
+        this.driver = new ObservedDriver(driver, new PeerObservers());
         operations = new AsyncOperations(this.driver);
         id = identity.srpId();
         problems = new ProblemLog((level, message) -> driver.logProblem(level, "peer " + label() + ": " + message));
@@ -231,10 +231,7 @@ final class DefaultPeer implements InternalPeer {
     }
 
     @Override
-    public Subscription handle(String protocol, StreamHandler handler) {
-        Objects.requireNonNull(handler, "handler");
-        DrainableHandler drainable =
-                DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
+    public Subscription handleDrainable(String protocol, DrainableHandler drainable) {
         return drainable.subscription(handleWithoutDrain(protocol, drainable)::close);
     }
 

@@ -4,7 +4,8 @@ import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.Tracing;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.spi.DecoratedConnection;
+import dev.starling.internal.host.spi.ApplicationConnection;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
@@ -17,7 +18,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 
 /** A connection that records spans and propagates the trace context on its streams if the remote peer supports that. */
-final class TracedConnection implements DecoratedConnection {
+final class TracedConnection implements ApplicationConnection {
     private final Connection connection;
     private final Tracing tracing;
     private final String label;
@@ -29,8 +30,8 @@ final class TracedConnection implements DecoratedConnection {
     }
 
     @Override
-    public Connection delegate() {
-        return connection;
+    public InternalConnection undecorated() {
+        return InternalConnection.of(connection);
     }
 
     @Override

@@ -72,10 +72,7 @@ final class TracedPeer implements InternalPeer {
     }
 
     @Override
-    public Subscription handle(String protocol, StreamHandler handler) {
-        Objects.requireNonNull(handler, "handler");
-        DrainableHandler drainable =
-                DrainableHandler.of(protocolHost(), protocolHost().inFlight(), handler);
+    public Subscription handleDrainable(String protocol, DrainableHandler drainable) {
         Subscription plain =
                 peer.handleWithoutDrain(protocol, stream -> serve(named(stream, protocol), null, drainable));
         handlers.put(protocol, drainable);

@@ -15,16 +15,11 @@ public final class DrainableHandler implements StreamHandler {
     private final InFlight ofPeer;
     private final InFlight own;
 
-    private DrainableHandler(ProtocolHost host, InFlight ofPeer, StreamHandler handler) {
+    public DrainableHandler(ProtocolHost host, InFlight ofPeer, StreamHandler handler) {
         this.host = host;
         this.handler = handler;
         this.ofPeer = ofPeer;
         own = ofPeer.newPart();
-    }
-
-    /** Decorates a handler, unless an outer layer has done so. */
-    public static DrainableHandler of(ProtocolHost host, InFlight ofPeer, StreamHandler handler) {
-        return handler instanceof DrainableHandler decorated ? decorated : new DrainableHandler(host, ofPeer, handler);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.starling.internal.host.transport.ConnectionProgress;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostConnection;
 import java.util.Optional;
@@ -14,16 +15,28 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of a host's connection that Starling's own protocols use. Methods may be called from any thread. */
 @SuppressWarnings("exports") // A module sees only those of the named types that it uses.
-public interface InternalConnection extends HostConnection {
+public interface InternalConnection extends HostConnection, ApplicationConnection {
     /**
      * Returns the host's own connection, without any decorator.
      *
      * @throws PeerException with {@code UNSUPPORTED} if Starling has not created it
      */
     static InternalConnection of(Connection connection) {
-        return Internals.cast(
-                connection instanceof DecoratedConnection decorated ? decorated.delegate() : connection,
-                InternalConnection.class);
+        return Internals.cast(connection, ApplicationConnection.class).undecorated();
+    }
+
+    /**
+     * Returns the quota behind a relay's limit.
+     *
+     * @throws PeerException with {@code UNSUPPORTED} if Starling has not created it
+     */
+    static CircuitQuota quotaOf(RelayLimit limit) {
+        return Internals.cast(limit, CircuitQuota.class);
+    }
+
+    @Override
+    default InternalConnection undecorated() {
+        return this;
     }
 
     /** Returns the activity monitor of this connection. */

@@ -2,11 +2,15 @@ package dev.starling.internal.host.spi;
 
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
+import dev.starling.internal.host.serving.DrainableHandler;
 import dev.starling.internal.host.serving.DrainablePeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.StreamHandler;
+import dev.starling.peer.Subscription;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 
 /** The parts of a peer that Starling's own modules use. */
 @SuppressWarnings("exports") // A module sees only those of the named types that it uses.
@@ -32,6 +36,16 @@ public interface InternalPeer extends Peer, DrainablePeer {
 
     @Override
     InternalHost protocolHost();
+
+    @Override
+    default Subscription handle(String protocol, StreamHandler handler) {
+        Objects.requireNonNull(handler, "handler");
+        InternalHost host = protocolHost();
+        return handleDrainable(protocol, new DrainableHandler(host, host.inFlight(), handler));
+    }
+
+    /** Like {@link #handle}, for a handler that already counts its streams, and that may serve other protocol ids too. */
+    Subscription handleDrainable(String protocol, DrainableHandler drainable);
 
     ProblemLog problems();
 

@@ -2,7 +2,6 @@ package dev.starling.internal.host.spi;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The conversion from a public interface to its internal one. */
@@ -30,11 +29,6 @@ final class Internals {
 
     static InternalWorld viewOf(World world) {
         return WORLD_VIEWS.get(world.getClass()).function.apply(world);
-    }
-
-    /** Returns the internal view of an instance whose interface applications may also implement. */
-    static <T> Optional<T> find(Object value, Class<T> type) {
-        return type.isInstance(value) ? Optional.of(type.cast(value)) : Optional.empty();
     }
 
     static <T> T cast(Object value, Class<T> type) {

@@ -5,6 +5,7 @@ import dev.starling.config.YamuxConfig;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.ObservedDriver;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
@@ -14,6 +15,7 @@ import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.link.WebQuestion;
+import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
@@ -74,7 +76,7 @@ final class MemoryNet implements AutoCloseable {
         PeerSettings set = PeerSettings.of(
                 change.apply(new PeerSettings().security(List.of("noise")).listen("/ip4/127.0.0.1/tcp/" + ++ports)));
         HostOptions options = new HostOptions(Identity.generate(new SplittableRandom(seed)), set, "test/1");
-        Libp2pHost host = new Libp2pHost(options, new Driver());
+        Libp2pHost host = new Libp2pHost(options, new ObservedDriver(new Driver(), new PeerObservers()));
         host.listen();
         hosts.add(host);
         return host;

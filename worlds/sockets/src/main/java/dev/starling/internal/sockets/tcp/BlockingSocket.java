@@ -1,7 +1,7 @@
 package dev.starling.internal.sockets.tcp;
 
-import dev.starling.internal.host.link.DetachedLink;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.DetachedLink;
 import io.netty.channel.Channel;
 import io.netty.channel.nio.AbstractNioChannel;
 import java.io.IOException;

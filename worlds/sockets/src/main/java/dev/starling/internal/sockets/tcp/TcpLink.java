@@ -1,9 +1,8 @@
 package dev.starling.internal.sockets.tcp;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.DetachedLink;
-import dev.starling.internal.host.spi.InternalLink;
 import dev.starling.internal.sockets.loop.DriverLoop;
+import dev.starling.peer.protocol.DetachedLink;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkHandler;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Netty closes a channel asynchronously, and {@link LinkHandler#closed} is called when it has done so. From the
  * moment of the request, {@code ending} is set and the handler receives only reports of sent bytes.
  */
-class TcpLink extends ChannelInboundHandlerAdapter implements Link, InternalLink {
+class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Marks a channel that was detached from its loop, as opposed to one that is not registered yet. */
     static final AttributeKey<Boolean> DETACHED = AttributeKey.valueOf("starling.detached");
 

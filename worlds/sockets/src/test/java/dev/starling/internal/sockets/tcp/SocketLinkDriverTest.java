@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.DetachedLink;
 import dev.starling.internal.host.platform.Platform;
-import dev.starling.internal.host.spi.InternalLink;
 import dev.starling.internal.host.transport.DialMode;
 import dev.starling.internal.http.address.HostAddresses;
 import dev.starling.internal.sockets.loop.NettyTransport;
 import dev.starling.linktesting.Recorder;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.DetachedLink;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.Listening;
 import java.io.IOException;
@@ -108,7 +107,7 @@ class SocketLinkDriverTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             await(listener::isLinked);
             CompletableFuture<Optional<DetachedLink>> detached = new CompletableFuture<>();
-            listener.run(link -> InternalLink.of(link).detach(detached::complete));
+            listener.run(link -> link.detach(detached::complete));
             DetachedLink link = detached.get().orElseThrow();
             byte[] got = new byte[9];
             assertThatExceptionOfType(PeerException.class)

@@ -1,7 +1,6 @@
-package dev.starling.internal.host.link;
+package dev.starling.peer.protocol;
 
 import dev.starling.peer.PeerException;
-import dev.starling.peer.protocol.Link;
 import java.time.Duration;
 
 /**
