@@ -24,10 +24,6 @@
       <artifactId>starling-http</artifactId>
     </dependency>
     <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-simulator</artifactId>
       <scope>test</scope>

@@ -6,6 +6,7 @@
 module dev.starling.core {
     requires static transitive org.jspecify;
     requires org.bouncycastle.provider;
+    requires tools.jackson.core;
 
     exports dev.starling.config;
     exports dev.starling.core;
@@ -73,6 +74,9 @@ module dev.starling.core {
             dev.starling.services,
             dev.starling.sockets,
             dev.starling.torrent,
+            dev.starling.transfer;
+    exports dev.starling.internal.core.json to
+            dev.starling.documents,
             dev.starling.transfer;
     exports dev.starling.internal.core.overlay to
             dev.starling.programs;

@@ -4,7 +4,6 @@ module dev.starling.transfer {
     requires static transitive org.jspecify;
     requires transitive dev.starling.store;
     requires transitive dev.starling.http;
-    requires tools.jackson.core;
     requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
     exports dev.starling.transfer;

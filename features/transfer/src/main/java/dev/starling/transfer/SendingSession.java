@@ -2,8 +2,8 @@ package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.core.json.JsonValues;
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.transfer.wormhole.JsonValues;
 import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.internal.transfer.wormhole.transit.Offer;
 import dev.starling.peer.PeerException;

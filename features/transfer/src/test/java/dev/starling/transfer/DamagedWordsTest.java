@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.transfer.wormhole.JsonValues;
+import dev.starling.internal.core.json.JsonValues;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

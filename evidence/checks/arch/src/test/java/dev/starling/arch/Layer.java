@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * both worlds, and its disk and web code. A class belongs to the layer that lists the longest prefix of its name.
  */
 enum Layer {
-    CORE("core config encoding identity internal.core", "org.bouncycastle", "javax.crypto"),
+    CORE("core config encoding identity internal.core", "org.bouncycastle", "javax.crypto", "tools.jackson.core"),
     /** The state machines of protocols, with their values. */
     PROTOCOLS("""
             libp2p internal.nat internal.srp internal.libp2p internal.quic

@@ -2,9 +2,9 @@ package dev.starling.internal.documents.wire;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.MalformedUpdate;
+import dev.starling.internal.core.json.JsonValueReader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,9 @@ public final class Json {
     private static final char[] HEX = "0123456789abcdef".toCharArray();
     /** JavaScript uses an exponent from 10^21 upwards. */
     private static final int DIGITS_MAX = 21;
+
+    /** An empty array or object may lie at the greatest depth of a value. */
+    private static final JsonValueReader READER = new JsonValueReader(Values.DEPTH_MAX + 1, new JavaScriptValues());
 
     private Json() {}
 
@@ -160,185 +163,30 @@ public final class Json {
      * @throws MalformedUpdate if the text is not valid JSON
      */
     public static @Nullable Object parse(String text) {
-        Parser parser = new Parser(text);
-        Object value = parser.value(0);
-        parser.skipWhitespace();
-        if (parser.at < text.length()) {
-            throw parser.syntaxError();
+        try {
+            return READER.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new MalformedUpdate(String.valueOf(invalid.getMessage()));
         }
-        return value;
     }
 
-    private static final class Parser {
-        private final String text;
-        private int at;
-
-        Parser(String text) {
-            this.text = text;
+    private static final class JavaScriptValues implements JsonValueReader.Dialect {
+        @Override
+        public Object number(double value) {
+            return Values.number(value);
         }
 
-        MalformedUpdate syntaxError() {
-            return new MalformedUpdate("invalid JSON at character " + at);
-        }
-
-        void skipWhitespace() {
-            while (at < text.length() && " \t\n\r".indexOf(text.charAt(at)) >= 0) {
-                at++;
-            }
-        }
-
-        private char next() {
-            if (at >= text.length()) {
-                throw syntaxError();
-            }
-            return text.charAt(at++);
-        }
-
-        /** Consumes the given character if it comes next. */
-        private boolean accept(char expected) {
-            skipWhitespace();
-            if (at < text.length() && text.charAt(at) == expected) {
-                at++;
-                return true;
-            }
-            return false;
-        }
-
-        private void expect(char expected) {
-            if (!accept(expected)) {
-                throw syntaxError();
-            }
-        }
-
-        @Nullable
-        Object value(int depth) {
-            if (depth > Values.DEPTH_MAX) {
-                throw new MalformedUpdate(
-                        "cannot handle JSON with more than " + Values.DEPTH_MAX + " levels of nesting");
-            }
-            skipWhitespace();
-            char first = next();
-            return switch (first) {
-                case '"' -> string();
-                case '{' -> object(depth);
-                case '[' -> array(depth);
-                case 't' -> word("rue", true);
-                case 'f' -> word("alse", false);
-                case 'n' -> word("ull", null);
-                default -> {
-                    at--;
-                    yield number();
-                }
-            };
-        }
-
-        private @Nullable Object word(String rest, @Nullable Object meaning) {
-            if (!text.startsWith(rest, at)) {
-                throw syntaxError();
-            }
-            at += rest.length();
-            return meaning;
-        }
-
-        private Map<String, @Nullable Object> object(int depth) {
-            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-            if (accept('}')) {
-                return fields;
-            }
-            do {
-                expect('"');
-                String key = string();
-                expect(':');
-                fields.put(key, value(depth + 1));
-            } while (accept(','));
-            expect('}');
+        @Override
+        public Map<String, @Nullable Object> object(Map<String, @Nullable Object> fields) {
             return Values.ordered(fields);
         }
 
-        private List<@Nullable Object> array(int depth) {
-            List<@Nullable Object> all = new ArrayList<>();
-            if (accept(']')) {
-                return all;
+        @Override
+        public void checkDepth(int depth) {
+            if (depth > Values.DEPTH_MAX) {
+                throw new IllegalArgumentException(
+                        "cannot handle JSON with more than " + Values.DEPTH_MAX + " levels of nesting");
             }
-            do {
-                all.add(value(depth + 1));
-            } while (accept(','));
-            expect(']');
-            return all;
-        }
-
-        private String string() {
-            StringBuilder out = new StringBuilder();
-            for (char c = next(); c != '"'; c = next()) {
-                if (c < ' ') {
-                    throw syntaxError();
-                }
-                out.append(c == '\\' ? escaped() : c);
-            }
-            return out.toString();
-        }
-
-        private char escaped() {
-            char c = next();
-            return switch (c) {
-                case '"', '\\', '/' -> c;
-                case 'b' -> '\b';
-                case 'f' -> '\f';
-                case 'n' -> '\n';
-                case 'r' -> '\r';
-                case 't' -> '\t';
-                case 'u' -> {
-                    int unit = 0;
-                    for (int i = 0; i < 4; i++) {
-                        int digit = "0123456789abcdef".indexOf(Character.toLowerCase(next()));
-                        if (digit < 0) {
-                            throw syntaxError();
-                        }
-                        unit = unit << 4 | digit;
-                    }
-                    yield (char) unit;
-                }
-                default -> throw syntaxError();
-            };
-        }
-
-        /**
-         * Parses a number by the JSON grammar: no plus sign, no leading zeros, and digits on both sides of a decimal
-         * point.
-         */
-        private Object number() {
-            int from = at;
-            if (at < text.length() && text.charAt(at) == '-') {
-                at++;
-            }
-            int whole = digits();
-            if (whole == 0 || (whole > 1 && text.charAt(at - whole) == '0')) {
-                throw syntaxError();
-            }
-            if (at < text.length() && text.charAt(at) == '.') {
-                at++;
-                if (digits() == 0) {
-                    throw syntaxError();
-                }
-            }
-            if (at < text.length() && (text.charAt(at) | 0x20) == 'e') {
-                at++;
-                if (at < text.length() && (text.charAt(at) == '+' || text.charAt(at) == '-')) {
-                    at++;
-                }
-                if (digits() == 0) {
-                    throw syntaxError();
-                }
-            }
-            return Values.number(Double.parseDouble(text.substring(from, at)));
-        }
-
-        private int digits() {
-            int from = at;
-            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-                at++;
-            }
-            return at - from;
         }
     }
 }

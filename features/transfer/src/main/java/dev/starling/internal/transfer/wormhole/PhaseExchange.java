@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.core.crypto.SecretBox;
 import dev.starling.internal.core.crypto.Spake2;
+import dev.starling.internal.core.json.JsonValues;
 import dev.starling.transfer.Code;
 import java.text.Normalizer;
 import java.util.ArrayList;

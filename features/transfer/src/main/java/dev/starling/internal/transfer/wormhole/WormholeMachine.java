@@ -5,6 +5,7 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.internal.core.json.JsonValues;
 import dev.starling.transfer.Code;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -6,7 +6,7 @@ import dev.starling.config.MailboxLimits;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.transfer.wormhole.JsonValues;
+import dev.starling.internal.core.json.JsonValues;
 import dev.starling.transfer.Code;
 import java.util.ArrayList;
 import java.util.HashMap;

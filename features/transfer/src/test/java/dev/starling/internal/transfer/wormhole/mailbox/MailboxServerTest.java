@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.config.MailboxLimits;
 import dev.starling.core.Env;
-import dev.starling.internal.transfer.wormhole.JsonValues;
+import dev.starling.internal.core.json.JsonValues;
 import dev.starling.internal.transfer.wormhole.Vectors;
 import dev.starling.testing.TestEnv;
 import java.time.Duration;

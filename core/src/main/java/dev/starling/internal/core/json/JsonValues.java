@@ -1,20 +1,12 @@
-package dev.starling.internal.transfer.wormhole;
+package dev.starling.internal.core.json;
 
 import java.io.StringWriter;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
-import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
 
@@ -28,23 +20,15 @@ public final class JsonValues {
     /** Larger integers have no exact {@code double}, so not every implementation reads them correctly (RFC 8259, section 6). */
     private static final double INTEGER_MAX = (1L << 53) - 1;
 
-    private static final JsonFactory MESSAGES = factory(MESSAGE_DEPTH_MAX);
-    private static final JsonFactory STORED = factory(STORED_DEPTH_MAX);
+    private static final JsonValueReader MESSAGES = new JsonValueReader(MESSAGE_DEPTH_MAX, JsonValues::number);
+    private static final JsonValueReader STORED = new JsonValueReader(STORED_DEPTH_MAX, JsonValues::number);
+    private static final JsonFactory GENERATORS = new JsonFactoryBuilder()
+            .streamWriteConstraints(StreamWriteConstraints.builder()
+                    .maxNestingDepth(STORED_DEPTH_MAX)
+                    .build())
+            .build();
 
     private JsonValues() {}
-
-    private static JsonFactory factory(int depthMax) {
-        return new JsonFactoryBuilder()
-                // Untrusted peers choose the field names, so they do not go into a table that all parsers share.
-                .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(depthMax)
-                        .build())
-                .streamWriteConstraints(StreamWriteConstraints.builder()
-                        .maxNestingDepth(STORED_DEPTH_MAX)
-                        .build())
-                .build();
-    }
 
     /**
      * Parses one JSON value. A whole number becomes a {@code Long}, however it is written.
@@ -60,45 +44,12 @@ public final class JsonValues {
         return parse(STORED, text);
     }
 
-    private static @Nullable Object parse(JsonFactory factory, String text) {
-        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
-            if (parser.nextToken() == null) {
-                return null;
-            }
-            Object value = read(parser);
-            return parser.nextToken() == null ? value : null;
-        } catch (JacksonException invalid) {
+    private static @Nullable Object parse(JsonValueReader reader, String text) {
+        try {
+            return reader.parse(text);
+        } catch (IllegalArgumentException invalid) {
             return null;
         }
-    }
-
-    private static @Nullable Object read(JsonParser parser) {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> readObject(parser);
-            case START_ARRAY -> readArray(parser);
-            case VALUE_STRING -> parser.getString();
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser.getDoubleValue());
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            default -> null;
-        };
-    }
-
-    private static Map<String, @Nullable Object> readObject(JsonParser parser) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            parser.nextToken();
-            fields.put(name, read(parser));
-        }
-        return fields;
-    }
-
-    private static List<@Nullable Object> readArray(JsonParser parser) {
-        List<@Nullable Object> elements = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            elements.add(read(parser));
-        }
-        return elements;
     }
 
     private static Object number(double value) {
@@ -115,7 +66,7 @@ public final class JsonValues {
      */
     public static String write(@Nullable Object value) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator generator = MESSAGES.createGenerator(ObjectWriteContext.empty(), text)) {
+        try (JsonGenerator generator = GENERATORS.createGenerator(ObjectWriteContext.empty(), text)) {
             write(generator, value);
         }
         return text.toString();

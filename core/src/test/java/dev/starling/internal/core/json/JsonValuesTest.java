@@ -1,4 +1,4 @@
-package dev.starling.internal.transfer.wormhole;
+package dev.starling.internal.core.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
