@@ -72,6 +72,11 @@ final class ForwardedPort implements UdpSockets.Port, UdpPort.Receiver {
     }
 
     @Override
+    public void wakeup() {
+        ports.wakeup();
+    }
+
+    @Override
     public void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length) {
         sink.accept(new UdpSockets.Flow(from, to), ByteBuffer.wrap(Arrays.copyOf(datagram, length)));
     }

@@ -18,6 +18,7 @@ import dev.starling.resumable.ResumableStreams;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -55,6 +56,7 @@ public final class RemoteService {
     private volatile Duration timeout = TIMEOUT;
     private volatile @Nullable Delegation delegation;
     private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final List<Runnable> udpListeners = new CopyOnWriteArrayList<>();
 
     /** Guards the following fields. Concurrent callers share one attempt to connect. */
     private final HostMutex mutex;
@@ -195,6 +197,15 @@ public final class RemoteService {
         return granted != null && (granted.isOpen() || (current != null && current.isOpen()));
     }
 
+    /** Adds a listener, which must not block, for each event after which {@link #acceptsUdp} may have become true. */
+    void addUdpListener(Runnable listener) {
+        udpListeners.add(listener);
+    }
+
+    void removeUdpListener(Runnable listener) {
+        udpListeners.remove(listener);
+    }
+
     private Connection connectOrRememberFailure() {
         long beganNs = nowNs();
         long attempt = attempts.incrementAndGet();
@@ -205,7 +216,11 @@ public final class RemoteService {
             } else {
                 connection = preferTcp(connection);
             }
+            Connection earlier = checked;
             checked = connection;
+            if (!connection.equals(earlier)) {
+                udpListeners.forEach(Runnable::run);
+            }
             return connection;
         } catch (PeerException e) {
             checked = null;
@@ -266,6 +281,7 @@ public final class RemoteService {
             starling = granted.isPresent();
             grant = starling ? first : null;
             udpGrant = granted.filter(AccessResponse::udp).isPresent() ? first : null;
+            udpListeners.forEach(Runnable::run);
         } catch (PeerException e) {
             // A connection that fell silent is replaced. One that the peer closed at once gets only a few attempts.
             long nowNs = nowNs();

@@ -19,7 +19,6 @@ final class UdpForwarder implements Forwarder {
     private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
 
     private static final int HELD_BYTES_MAX = 256 << 10;
-    private static final int HELD_POLL_MS = 5;
 
     private final RemoteService service;
     private final UdpTunnels tunnels;
@@ -74,10 +73,11 @@ final class UdpForwarder implements Forwarder {
     }
 
     private void readRequests() {
+        Runnable wakeup = port::wakeup;
+        service.addUdpListener(wakeup);
         try {
             while (port.isOpen()) {
-                long timeoutMs = connection == null ? 0 : Math.max(1, untilIdleMs());
-                port.receive(held.isEmpty() ? timeoutMs : HELD_POLL_MS, this::onRequest);
+                port.receive(timeoutMs(), this::onRequest);
                 sendHeld();
                 if (untilIdleMs() <= 0) {
                     endConnection();
@@ -88,10 +88,18 @@ final class UdpForwarder implements Forwarder {
                 fail("cannot receive at " + port.address() + ": " + e.getMessage());
             }
         } finally {
+            service.removeUdpListener(wakeup);
             held.clear();
             endConnection();
             close();
         }
+    }
+
+    /** Returns the time until a held datagram has expired or the connection is idle, or 0 for no limit. */
+    private long timeoutMs() {
+        long untilExpiredMs = held.isEmpty() ? Long.MAX_VALUE : (held.nextExpiryNs() - tunnels.nowNs()) / 1_000_000 + 1;
+        long timeoutMs = connection == null ? untilExpiredMs : Math.min(untilExpiredMs, untilIdleMs());
+        return timeoutMs == Long.MAX_VALUE ? 0 : Math.max(1, timeoutMs);
     }
 
     private long untilIdleMs() {

@@ -23,6 +23,9 @@ interface UdpSockets {
         /** Waits for datagrams, without a limit if the timeout is 0, and passes on those that have arrived. */
         void receive(long timeoutMs, BiConsumer<Flow, ByteBuffer> sink) throws IOException;
 
+        /** Makes the current or the next {@link #receive} return. May be called from any thread. */
+        void wakeup();
+
         /** Sends a datagram without blocking, and returns false if it was dropped. */
         boolean send(ByteBuffer payload, Flow to);
 

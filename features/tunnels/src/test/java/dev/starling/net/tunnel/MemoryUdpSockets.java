@@ -31,6 +31,7 @@ public final class MemoryUdpSockets implements UdpSockets {
     private @Nullable MemoryPort port;
     private int lastSourcePort;
     private int held;
+    private int receives;
     private boolean serverRuns = true;
 
     private MemoryUdpSockets(World world, BiConsumer<InetSocketAddress, byte[]> deliveries) {
@@ -67,6 +68,11 @@ public final class MemoryUdpSockets implements UdpSockets {
     /** Returns the number of reading tasks and of open sockets to the target. */
     public int held() {
         return held;
+    }
+
+    /** Returns how often a forwarder has begun to wait at its port. */
+    int receives() {
+        return receives;
     }
 
     private static InetSocketAddress loopback(int port) {
@@ -139,6 +145,7 @@ public final class MemoryUdpSockets implements UdpSockets {
 
         @Override
         public void receive(long timeoutMs, BiConsumer<UdpSockets.Flow, ByteBuffer> sink) {
+            receives++;
             await(timeoutMs);
             while (isOpen() && !requests.isEmpty()) {
                 Map.Entry<UdpSockets.Flow, ByteBuffer> request = requests.remove();

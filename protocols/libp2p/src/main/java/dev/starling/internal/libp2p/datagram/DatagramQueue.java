@@ -1,5 +1,6 @@
 package dev.starling.internal.libp2p.datagram;
 
+import dev.starling.core.Env;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -46,6 +47,11 @@ public final class DatagramQueue<T> {
         while (!entries.isEmpty() && entries.element().expiryNs() < nowNs) {
             dropFirst(expiryReason);
         }
+    }
+
+    /** Returns the time after which the oldest datagram expires, or {@link Env#NEVER} if there is none. */
+    public long nextExpiryNs() {
+        return entries.isEmpty() ? Env.NEVER : entries.element().expiryNs();
     }
 
     public void clear() {

@@ -68,7 +68,7 @@ public final class SelectorPorts extends UdpPorts {
     }
 
     /** Makes the current or the next {@link #select} return. May be called from any thread. */
-    void wakeup() {
+    public void wakeup() {
         selector.wakeup();
     }
 
