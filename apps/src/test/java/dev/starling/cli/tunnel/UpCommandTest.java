@@ -1,5 +1,6 @@
 package dev.starling.cli.tunnel;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -21,6 +22,7 @@ import java.net.SocketException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
@@ -407,6 +409,24 @@ class UpCommandTest {
             assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketException.class);
         }
         assertThat(desktop.end().exitCode()).isEqualTo(143);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"up", "expose"})
+    @Tag("system")
+    void a_file_saved_as_utf_16_withdraws_access_and_locks_nobody_else_out(String command) throws IOException {
+        declare("echo");
+        declare("more");
+        Cli.Running desktop = start("desktop", "\"reached\"", command, "--json");
+        try (Socket socket = connect()) {
+            Path file = folder.resolve("desktop/config.toml");
+            Path saved = Files.writeString(
+                    folder.resolve("saved"), Files.readString(file).replaceFirst("\\[\"laptop\"]", "[]"), UTF_16);
+            Files.move(saved, file, StandardCopyOption.ATOMIC_MOVE);
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketException.class);
+        }
+        desktop.until(command.equals("up") ? "it is UTF-16 text" : "admits no peer");
+        assertEchoes("more");
     }
 
     @Test

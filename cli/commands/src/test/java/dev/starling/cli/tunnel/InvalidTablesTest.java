@@ -11,6 +11,8 @@ import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +45,11 @@ class InvalidTablesTest {
     }
 
     private String admitted(String lines) throws IOException {
-        Path file = Files.writeString(folders.configFile(), lines.replace(";", "\r\n"));
+        return admitted(lines, StandardCharsets.UTF_8);
+    }
+
+    private String admitted(String lines, Charset charset) throws IOException {
+        Path file = Files.writeString(folders.configFile(), lines.replace(";", "\r\n"), charset);
         TunnelTables tables =
                 TunnelTables.of(new Configuration(Optional.of(file), TomlContent.read(file), Map.of(), List.of()));
         AppliedSettings applied = new AppliedSettings(Optional.of(folders));
@@ -210,5 +216,16 @@ class InvalidTablesTest {
     void a_public_table_with_an_unknown_key_admits_no_peer(String key) throws IOException {
         assertThat(admitted(SSH + "public = true")).isEqualTo("abc");
         assertThat(admitted(SSH + "public = true;" + key + " = [a]")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16BE", "UTF-16LE", "x-UTF-16LE-BOM"})
+    void a_file_in_utf_16_can_only_reduce_access(String name) throws IOException {
+        Charset charset = Charset.forName(name);
+        assertThat(admitted(BOTH)).isEqualTo("ab");
+        assertThat(admitted(SSH + "public = true", charset)).isEmpty();
+        assertThat(admitted(BOTH)).isEqualTo("ab");
+        assertThat(admitted(SSH + "allow = ['a', 'c']", charset)).isEqualTo("a");
+        assertThat(admitted("# No tunnels.", charset)).isEmpty();
     }
 }

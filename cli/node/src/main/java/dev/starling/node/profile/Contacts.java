@@ -155,7 +155,7 @@ public final class Contacts {
 
     /** Reads a contacts file, without a fleet. */
     public static Contacts readFile(Path file) {
-        return ProfileFiles.mayExist(file) ? of(TomlContent.read(file, TomlContent.Layout.FLAT)) : NONE;
+        return ProfileFiles.mayExist(file) ? of(TomlContent.readFlat(file)) : NONE;
     }
 
     /** Reads the contacts, or returns none if that fails. The caller's {@link WatchedContacts} reports the failure. */

@@ -1,6 +1,8 @@
 package dev.starling.node.profile;
 
+import dev.starling.internal.core.text.Texts;
 import dev.starling.peer.PeerException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +27,29 @@ public record TomlContent(List<Setting> settings, List<Mistake> mistakes, boolea
 
     /** Reads as much of a file as possible, or throws with {@code STORAGE} if that is nothing. */
     public static TomlContent read(Path file) {
-        return read(file, Layout.TABLES);
+        byte[] bytes = TomlFile.bytesOf(file);
+        return Texts.isUtf16(bytes, bytes.length) ? readUtf16(file, bytes) : parse(file, bytes, Layout.TABLES);
     }
 
-    static TomlContent read(Path file, Layout layout) {
-        byte[] bytes = TomlFile.bytesOf(file);
+    /** Reads the contacts, which admit no peer while they are unreadable, so UTF-16 needs no special treatment. */
+    static TomlContent readFlat(Path file) {
+        return parse(file, TomlFile.bytesOf(file), Layout.FLAT);
+    }
+
+    /**
+     * Makes every setting a mistake, so that the file applies nothing, but withdraws the access that it no longer grants. An unreadable
+     * file would leave all earlier grants in place.
+     */
+    private static TomlContent readUtf16(Path file, byte[] bytes) {
+        boolean littleEndianWithoutMark = bytes[1] == 0;
+        String text = new String(bytes, littleEndianWithoutMark ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16);
+        List<Setting> settings = parse(file, text.getBytes(StandardCharsets.UTF_8), Layout.TABLES).settings();
+        String message = "cannot use " + file + ": it is UTF-16 text; save it as UTF-8";
+        return new TomlContent(settings, List.of(new Mistake(Mistake.Kind.INVALID, List.of(), "", message)), /* blank= */ false)
+                .with(settings.stream().map(setting -> Mistake.of(setting, message)).toList());
+    }
+
+    private static TomlContent parse(Path file, byte[] bytes, Layout layout) {
         try {
             String text = TomlFile.decode(file, bytes);
             return new TomlContent(new TomlFile(file, text, 0).settings(), List.of(), text.isBlank());
