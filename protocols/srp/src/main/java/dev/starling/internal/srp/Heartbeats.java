@@ -2,6 +2,7 @@ package dev.starling.internal.srp;
 
 import static dev.starling.internal.core.util.Nanos.MS;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
@@ -40,6 +41,10 @@ final class Heartbeats {
         this.context = context;
         this.pingHandler = pingHandler;
         this.migrations = migrations;
+    }
+
+    static long checkIntervalNs(SrpConfig config) {
+        return Math.max(SrpTiming.PEER_CHECK_NS, config.timers().keepalive() / CHECKS_PER_TICK);
     }
 
     void start() {
@@ -84,7 +89,7 @@ final class Heartbeats {
         if (now < nextNs) {
             return false;
         }
-        nextNs = now + Math.max(SrpTiming.PEER_CHECK_NS, context.config.timers().keepalive() / CHECKS_PER_TICK);
+        nextNs = now + checkIntervalNs(context.config);
         context.expire();
         pingHandler.expire();
         pingHandler.memberships.lists.tick();

@@ -102,7 +102,7 @@ final class PingHandler {
         this.context = context;
         this.listener = listener;
         memberships = new GroupMembership(context);
-        migrations = new AddressMigrations(context.peers);
+        migrations = new AddressMigrations(context.peers, Heartbeats.checkIntervalNs(context.config));
         extensions = new PingExtensionHandler(context, feeds);
         heartbeats = new Heartbeats(context, this, migrations);
         int peers = context.config.limits().peers();

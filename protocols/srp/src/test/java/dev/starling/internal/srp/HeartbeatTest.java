@@ -8,6 +8,8 @@ import dev.starling.internal.srp.body.PingBuilder;
 import dev.starling.internal.srp.body.SrpBody;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signs of life (docs/protocol/srp.md §4): who is silent is dropped, who is alone looks for the bootstraps again. */
 class HeartbeatTest {
@@ -200,6 +202,25 @@ class HeartbeatTest {
         assertThat(seed.machine.links())
                 .singleElement()
                 .satisfies(link -> assertThat(link.endpoint()).isEqualTo(moved.at));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 240, 600})
+    void a_new_endpoint_is_adopted_whenever_it_appears_between_two_checks(int keepaliveSeconds) {
+        SrpConfig config = SrpConfig.DEFAULT.timers(SrpConfig.DEFAULT.timers().keepalive(keepaliveSeconds * SECOND));
+        long checkNs = keepaliveSeconds * SECOND / 30;
+        for (int eighth = 0; eighth < 8; eighth++) {
+            Lan lan = new Lan(13);
+            Lan.Node seed = lan.seedNode(config);
+            Puppet old = new Puppet(lan, 1).meet(seed);
+            lan.run(2 * SECOND + checkNs * eighth / 8);
+            old.alive = false;
+            Puppet moved = new Puppet(lan, 2, old.id).meet(seed);
+            lan.run(checkNs + 4 * SECOND);
+            assertThat(seed.machine.links())
+                    .singleElement()
+                    .satisfies(link -> assertThat(link.endpoint()).isEqualTo(moved.at));
+        }
     }
 
     @Test

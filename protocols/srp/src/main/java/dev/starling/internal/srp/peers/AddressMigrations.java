@@ -18,8 +18,13 @@ public final class AddressMigrations {
     private final PeerTable peers;
     private final ExpiringMap<Bytes, Candidate> candidates = new ExpiringMap<>(MAX);
 
-    public AddressMigrations(PeerTable peers) {
+    /** The time after which a new endpoint is forgotten, unless it is validated again. */
+    private final long expiryNs;
+
+    /** @param checkIntervalNs the interval between the calls of {@link #completeIfSilent} for a peer */
+    public AddressMigrations(PeerTable peers, long checkIntervalNs) {
         this.peers = peers;
+        expiryNs = SrpTiming.MIGRATION_SILENCE_NS + checkIntervalNs + SrpTiming.MIGRATION_MARGIN_NS;
     }
 
     /** Records a newly validated endpoint of a peer. The caller must then ping the old endpoint. */
@@ -28,7 +33,7 @@ public final class AddressMigrations {
         Candidate earlier = candidates.get(peer.id, now);
         long sinceNs = earlier != null && endpoint.equals(peer.newEndpoint) ? earlier.sinceNs() : now;
         candidates.put(
-                peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + SrpTiming.MIGRATION_EXPIRY_NS);
+                peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + expiryNs);
         peer.newEndpoint = endpoint;
     }
 

@@ -50,8 +50,8 @@ public final class SrpTiming {
     /** The silence after which a peer's new endpoint replaces the old one, which can thus miss one heartbeat. */
     public static final long MIGRATION_SILENCE_NS = 2 * HEARTBEAT_RETRY_NS;
 
-    /** The time after which a new endpoint is forgotten, unless it is validated again. */
-    public static final long MIGRATION_EXPIRY_NS = 10 * SECOND;
+    /** The time for which a new endpoint outlasts the silence and the following check, in case that check is late. */
+    public static final long MIGRATION_MARGIN_NS = 6 * SECOND;
 
     /** The longest interval between two datagrams of a congested sender, so that a silent path is always retried. */
     public static final long SEND_INTERVAL_MAX_NS = 100 * MS;
@@ -116,10 +116,6 @@ public final class SrpTiming {
         require(
                 CHALLENGE_INTERVAL_NS + RESPONSE_NS < PONG_OVERDUE_NS,
                 "a deferred JOIN must outlast the wait for a challenge and for its pong");
-        require(
-                MIGRATION_SILENCE_NS + PEER_CHECK_NS < MIGRATION_EXPIRY_NS,
-                "a check must see a new endpoint between the end of the silence and its expiry");
-
         require(SPREAD_NS < FEEDER_WATCH_NS, "a feeder must not be blamed for a packet that is still spreading");
         require(
                 2 * tickNs <= SEEN_SHORT_NS && SEEN_SHORT_NS < MESSAGE_SEEN_TICKS * tickNs,
