@@ -109,7 +109,18 @@ final class WildcardListener implements UdpPort {
 
     @Override
     public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
-        (from == null ? wildcard : ports.getOrDefault(from, wildcard)).send(from, to, batch, length, segmentBytes);
+        socketFor(from).send(from, to, batch, length, segmentBytes);
+    }
+
+    private ChannelPort socketFor(@Nullable IpAddress from) {
+        if (from == null) {
+            return wildcard;
+        }
+        // Another port may have received at this address, as that of a STUN server does before a CHANGE-REQUEST is answered.
+        if (!ports.containsKey(from) && from.isLoopback() && wildcard.covers(from)) {
+            add(from);
+        }
+        return ports.getOrDefault(from, wildcard);
     }
 
     @Override

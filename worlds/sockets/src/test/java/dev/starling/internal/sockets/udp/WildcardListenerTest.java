@@ -57,4 +57,28 @@ class WildcardListenerTest {
             }
         }
     }
+
+    /** A STUN server does this for a CHANGE-REQUEST. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0:0", "[::]:0"})
+    void another_port_responds_from_the_address_that_was_asked(String wildcard) throws IOException {
+        String host = ForeignFunctions.isAvailable() ? "127.0.0.2" : "127.0.0.1";
+        SelectorPorts ports = new SelectorPorts(2048, 64);
+        SocketTable table = new SocketTable(ports, LoopOptions.DEFAULT);
+        List<NioPort> readable = new ArrayList<>();
+        try (DatagramSocket client = new DatagramSocket(new InetSocketAddress("127.0.0.3", 0))) {
+            client.setSoTimeout(20_000);
+            Endpoint first = table.open(0, Endpoint.parse(wildcard), 1 << 16, true);
+            Endpoint other = table.open(1, Endpoint.parse(wildcard), 1 << 16, true);
+            DatagramPacket packet = new DatagramPacket(new byte[1], 1, new InetSocketAddress(host, first.port()));
+            client.send(packet);
+            ports.select(20_000_000_000L, readable);
+            readable.forEach(port -> table.receive(port, (socket, from, data) -> table.send(1, from, data)));
+            client.receive(packet);
+            assertThat(packet.getSocketAddress()).isEqualTo(new InetSocketAddress(host, other.port()));
+        } finally {
+            table.closeAll();
+            ports.close();
+        }
+    }
 }
