@@ -71,6 +71,10 @@ class NettyNioPort extends NioPort {
         }
     }
 
+    /** Linking the native call would stall all connections of the loop for up to 100 ms. An {@link EpollPort} does without it too. */
+    @Override
+    protected void findDestinations() {}
+
     @Override
     public boolean forbidsFragmentation() {
         return forbidsFragmentation;

@@ -51,7 +51,7 @@ public abstract class ChannelPort implements UdpPort {
     }
 
     /** Makes a wildcard socket tell its receiver the local address of each datagram, where the system offers that. */
-    void findDestinations() {}
+    protected void findDestinations() {}
 
     @Override
     public Endpoint local() {

@@ -49,7 +49,7 @@ public class NioPort extends ChannelPort {
     }
 
     @Override
-    final void findDestinations() {
+    protected void findDestinations() {
         peek = new DestinationPeek(local());
     }
 

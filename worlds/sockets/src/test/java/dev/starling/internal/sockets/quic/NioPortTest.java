@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.host.listen.UdpPort;
+import dev.starling.internal.host.quic.QuicAddress;
 import dev.starling.internal.sockets.loop.DriverLoop;
 import dev.starling.internal.sockets.tcp.IoLoops;
 import dev.starling.internal.sockets.tcp.LinkOptions;
@@ -17,14 +18,18 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** A port on the JDK's socket whose send buffer is full. */
 @Tag("system")
@@ -81,6 +86,34 @@ final class NioPortTest implements UdpPort.Receiver {
         CountDownLatch done = new CountDownLatch(1);
         ((DriverLoop) environment.loop()).afterNextPoll(done);
         done.await();
+    }
+
+    /** Only a native call can tell the destination, and linking it would stall all connections of the loop. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux receives at 127.0.0.2.")
+    void a_wildcard_port_does_not_ask_the_system_for_the_destination_of_a_datagram() throws InterruptedException {
+        BlockingQueue<Optional<IpAddress>> destinations = new LinkedBlockingQueue<>();
+        UdpPort.Receiver listener = new UdpPort.Receiver() {
+            @Override
+            public boolean isListening() {
+                return true;
+            }
+
+            @Override
+            public void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length) {
+                destinations.add(Optional.ofNullable(to));
+            }
+        };
+        UdpPort wildcard =
+                environment.call(() -> environment.open(new QuicAddress(Endpoint.parse("0.0.0.0:0"), ""), listener));
+        try {
+            Endpoint unlisted = Endpoint.parse("127.0.0.2:" + wildcard.local().port());
+            capacity.set(1);
+            environment.loop().execute(() -> port.send(null, unlisted, new byte[1], 1, 1));
+            assertThat(destinations.take()).isEmpty();
+        } finally {
+            environment.loop().execute(wildcard::close);
+        }
     }
 
     @Test
