@@ -6,6 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.sockets.udp.NioPort;
 import dev.starling.internal.sockets.udp.SelectorPorts;
+import dev.starling.internal.sockets.udp.SocketPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.nio.channels.ClosedSelectorException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +29,11 @@ final class ForwardedPort implements UdpSockets.Port, UdpPort.Receiver {
     private static final int READS_PER_BURST = 64;
 
     private final SelectorPorts ports;
-    private final UdpPort port;
+    private final SocketPort port;
     private final TunnelAddress address;
     private final List<NioPort> readable = new ArrayList<>();
     private BiConsumer<UdpSockets.Flow, ByteBuffer> sink = (flow, payload) -> {};
+    private @Nullable NioPort reading;
 
     /** This and the following field are guarded by this object. */
     private final byte[] outgoing = new byte[UdpTunnels.BUFFER_BYTES];
@@ -65,7 +68,10 @@ final class ForwardedPort implements UdpSockets.Port, UdpPort.Receiver {
         sink = into;
         try {
             ports.select(timeoutMs == 0 ? Env.NEVER : TimeUnit.MILLISECONDS.toNanos(timeoutMs), readable);
-            readable.forEach(NioPort::readBurst);
+            for (NioPort socket : readable) {
+                reading = socket;
+                socket.readBurst();
+            }
         } catch (ClosedSelectorException closed) {
             // The port has been closed, which ends the caller's loop.
         }
@@ -78,7 +84,8 @@ final class ForwardedPort implements UdpSockets.Port, UdpPort.Receiver {
 
     @Override
     public void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length) {
-        sink.accept(new UdpSockets.Flow(from, to), ByteBuffer.wrap(Arrays.copyOf(datagram, length)));
+        InetSocketAddress client = Objects.requireNonNull(reading).sender();
+        sink.accept(new UdpSockets.Flow(client, to), ByteBuffer.wrap(Arrays.copyOf(datagram, length)));
     }
 
     @Override
@@ -94,7 +101,7 @@ final class ForwardedPort implements UdpSockets.Port, UdpPort.Receiver {
         }
         payload.get(payload.position(), outgoing, 0, length);
         dropped = false;
-        port.send(to.destination(), to.client(), outgoing, length, length);
+        port.socketFor(to.destination()).send(to.client(), outgoing, length, length);
         return !dropped;
     }
 

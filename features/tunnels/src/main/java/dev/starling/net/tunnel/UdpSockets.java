@@ -1,9 +1,10 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
@@ -13,8 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The local sockets of UDP tunnels, and the threads that wait for them. A simulation test replaces {@link SystemUdpSockets}. */
 interface UdpSockets {
-    /** A client's socket, and the local address to which it sends, if the port knows that. */
-    record Flow(Endpoint client, @Nullable IpAddress destination) {}
+    /**
+     * A client's socket, and the local address to which it sends, if the port knows that.
+     *
+     * @param scopeId the interface of a link-local client, or 0. The equality of socket addresses ignores it
+     */
+    record Flow(InetSocketAddress client, int scopeId, @Nullable IpAddress destination) {
+        Flow(InetSocketAddress client, @Nullable IpAddress destination) {
+            this(client, client.getAddress() instanceof Inet6Address ip ? ip.getScopeId() : 0, destination);
+        }
+    }
 
     /** The local port of a forwarder. */
     interface Port extends Closeable {

@@ -1,6 +1,5 @@
 package dev.starling.net.tunnel;
 
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -56,7 +55,7 @@ public final class MemoryUdpSockets implements UdpSockets {
     public void sendFrom(int clientPort, byte[] payload) {
         MemoryPort to = Objects.requireNonNull(port);
         to.requests.add(
-                Map.entry(new UdpSockets.Flow(new Endpoint(LOOPBACK, clientPort), LOOPBACK), ByteBuffer.wrap(payload)));
+                Map.entry(new UdpSockets.Flow(loopback(clientPort), LOOPBACK), ByteBuffer.wrap(payload)));
         to.wakeup();
     }
 
@@ -156,7 +155,7 @@ public final class MemoryUdpSockets implements UdpSockets {
         @Override
         public boolean send(ByteBuffer payload, UdpSockets.Flow to) {
             if (isOpen()) {
-                deliveries.accept(loopback(to.client().port()), copy(payload));
+                deliveries.accept(to.client(), copy(payload));
             }
             return isOpen();
         }

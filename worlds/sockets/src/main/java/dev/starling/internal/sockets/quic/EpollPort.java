@@ -1,7 +1,5 @@
 package dev.starling.internal.sockets.quic;
 
-import dev.starling.core.Endpoint;
-import dev.starling.core.IpAddress;
 import dev.starling.internal.http.netty.SocketBuffers;
 import dev.starling.internal.sockets.loop.NettyTransport;
 import dev.starling.internal.sockets.udp.ChannelPort;
@@ -23,7 +21,6 @@ import io.netty.channel.unix.UnixChannelOption;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
-import org.jspecify.annotations.Nullable;
 
 /** A UDP port on Netty's epoll transport. The kernel segments and coalesces its datagrams. */
 final class EpollPort extends ChannelPort {
@@ -128,17 +125,16 @@ final class EpollPort extends ChannelPort {
     }
 
     @Override
-    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+    public void send(InetSocketAddress to, byte[] batch, int length, int segmentBytes) {
         if (!channel.isWritable()) {
             receiver.sendFailed();
             return;
         }
         ByteBuf content = channel.alloc().directBuffer(length).writeBytes(batch, 0, length);
-        InetSocketAddress remote = socketAddress(to);
         channel.writeAndFlush(
                 length > segmentBytes
-                        ? new SegmentedDatagramPacket(content, segmentBytes, remote)
-                        : new DatagramPacket(content, remote));
+                        ? new SegmentedDatagramPacket(content, segmentBytes, to)
+                        : new DatagramPacket(content, to));
     }
 
     @Override

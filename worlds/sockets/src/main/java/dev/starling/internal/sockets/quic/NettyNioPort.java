@@ -1,7 +1,5 @@
 package dev.starling.internal.sockets.quic;
 
-import dev.starling.core.Endpoint;
-import dev.starling.core.IpAddress;
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.sockets.udp.ChannelPort;
 import dev.starling.internal.sockets.udp.NioPort;
@@ -18,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
 import jdk.net.ExtendedSocketOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link NioPort} on one of Netty's loops, which queues what the socket has no room for. It registers with the loop directly, because a
@@ -86,11 +83,11 @@ class NettyNioPort extends NioPort {
     }
 
     @Override
-    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+    public void send(InetSocketAddress to, byte[] batch, int length, int segmentBytes) {
         if (unsentBytes > bufferBytes) {
             receiver.sendFailed();
         } else {
-            super.send(from, to, batch, length, segmentBytes);
+            super.send(to, batch, length, segmentBytes);
         }
     }
 

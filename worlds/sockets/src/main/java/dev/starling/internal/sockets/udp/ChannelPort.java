@@ -9,11 +9,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A UDP port on one socket. Its subclasses perform the I/O with the JDK's channels or with epoll. */
-public abstract class ChannelPort implements UdpPort {
+public abstract class ChannelPort implements SocketPort {
     protected final Receiver receiver;
 
     /** The buffer from which {@link #deliver} takes a datagram. */
@@ -93,9 +94,24 @@ public abstract class ChannelPort implements UdpPort {
         receiver.received(lastFrom, to, datagram, length);
     }
 
-    protected final InetSocketAddress socketAddress(Endpoint remote) {
-        return addresses.socketAddress(remote);
+    /** Returns the sender of the datagram that is being delivered. Unlike its endpoint, this has the zone of a link-local address. */
+    public final InetSocketAddress sender() {
+        return Objects.requireNonNull(lastSender);
     }
+
+    @Override
+    public final ChannelPort socketFor(@Nullable IpAddress from) {
+        return this;
+    }
+
+    /** A link-local destination gets the zone in which its address was last seen. */
+    @Override
+    public final void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+        send(addresses.socketAddress(to), batch, length, segmentBytes);
+    }
+
+    /** Sends like {@link UdpPort#send}, to an address with its own zone. */
+    public abstract void send(InetSocketAddress to, byte[] batch, int length, int segmentBytes);
 
     /** Handles the end of the socket. Unless {@link #close} has caused it, it is reported as a failure. */
     protected final void onSocketClosed(BiConsumer<String, Throwable> report) {

@@ -1,6 +1,5 @@
 package dev.starling.internal.sockets.udp;
 
-import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.host.errno.Errno;
 import java.io.IOException;
@@ -96,16 +95,15 @@ public class NioPort extends ChannelPort {
     }
 
     @Override
-    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
-        InetSocketAddress remote = socketAddress(to);
-        if (length > segmentBytes && !isBacklogged() && sendSegmented(remote, batch, length, segmentBytes)) {
+    public void send(InetSocketAddress to, byte[] batch, int length, int segmentBytes) {
+        if (length > segmentBytes && !isBacklogged() && sendSegmented(to, batch, length, segmentBytes)) {
             return;
         }
         int at = 0;
         do {
             int bytes = Math.min(segmentBytes, length - at);
-            if (isBacklogged() || !trySend(remote, batch, at, bytes)) {
-                onSendBufferFull(remote, batch, at, bytes);
+            if (isBacklogged() || !trySend(to, batch, at, bytes)) {
+                onSendBufferFull(to, batch, at, bytes);
             }
             at += bytes;
         } while (at < length);

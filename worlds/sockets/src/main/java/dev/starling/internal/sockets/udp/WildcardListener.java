@@ -4,7 +4,6 @@ import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.internal.host.listen.UdpPort;
 import dev.starling.internal.http.address.InterfaceAddresses;
 import dev.starling.internal.http.address.SocketAddresses;
 import java.io.IOException;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * with {@code IP_PKTINFO}, so each local address gets a socket at the same port, which the kernel prefers. The wildcard socket keeps the
  * port exclusive, sends for dials, and receives for addresses that are new.
  */
-final class WildcardListener implements UdpPort {
+final class WildcardListener implements SocketPort {
     private static final int ADDRESSES_MAX = 256;
     private static final long SCAN_INTERVAL_NS = SECOND;
 
@@ -112,7 +111,8 @@ final class WildcardListener implements UdpPort {
         socketFor(from).send(from, to, batch, length, segmentBytes);
     }
 
-    private ChannelPort socketFor(@Nullable IpAddress from) {
+    @Override
+    public ChannelPort socketFor(@Nullable IpAddress from) {
         if (from == null) {
             return wildcard;
         }
