@@ -60,7 +60,8 @@ public final class HostLimits {
                                 "connections-of-peer",
                                 "refused a connection",
                                 all.perPeerMax() + " connections with one peer",
-                                "let that peer reuse its connections (SwarmConfig.Connections.perPeerMax raises the limit)");
+                                "this is harmless while both sides redial on a slow or changing path; if it continues,"
+                                        + " let that peer reuse its connections (SwarmConfig.Connections.perPeerMax raises the limit)");
                     case TOO_MANY_CONNECTS ->
                         new Limit(
                                 "connection-requests",
