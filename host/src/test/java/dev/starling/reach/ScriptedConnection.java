@@ -71,7 +71,8 @@ final class ScriptedConnection {
                     case "progress" -> progress;
                     case "setSuperseded" -> null;
                     case "successor" -> proxy;
-                    case "replacement", "retire", "undecorated" -> InvocationHandler.invokeDefault(proxy, method, arguments);
+                    case "replacement", "retire", "undecorated" ->
+                        InvocationHandler.invokeDefault(proxy, method, arguments);
                     case "streamCount" -> streams.size();
                     case "loop" -> loop;
                     case "activityMonitor" -> traffic;

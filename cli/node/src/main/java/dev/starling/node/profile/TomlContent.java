@@ -43,10 +43,16 @@ public record TomlContent(List<Setting> settings, List<Mistake> mistakes, boolea
     private static TomlContent readUtf16(Path file, byte[] bytes) {
         boolean littleEndianWithoutMark = bytes[1] == 0;
         String text = new String(bytes, littleEndianWithoutMark ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16);
-        List<Setting> settings = parse(file, text.getBytes(StandardCharsets.UTF_8), Layout.TABLES).settings();
+        List<Setting> settings = parse(file, text.getBytes(StandardCharsets.UTF_8), Layout.TABLES)
+                .settings();
         String message = "cannot use " + file + ": it is UTF-16 text; save it as UTF-8";
-        return new TomlContent(settings, List.of(new Mistake(Mistake.Kind.INVALID, List.of(), "", message)), /* blank= */ false)
-                .with(settings.stream().map(setting -> Mistake.of(setting, message)).toList());
+        return new TomlContent(
+                        settings,
+                        List.of(new Mistake(Mistake.Kind.INVALID, List.of(), "", message)),
+                        /* blank= */ false)
+                .with(settings.stream()
+                        .map(setting -> Mistake.of(setting, message))
+                        .toList());
     }
 
     private static TomlContent parse(Path file, byte[] bytes, Layout layout) {

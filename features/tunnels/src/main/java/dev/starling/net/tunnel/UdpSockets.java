@@ -19,7 +19,8 @@ interface UdpSockets {
      *
      * @param scopeId the interface of a link-local client, or 0. The equality of socket addresses ignores it
      */
-    record Flow(InetSocketAddress client, int scopeId, @Nullable IpAddress destination) {
+    record Flow(
+            InetSocketAddress client, int scopeId, @Nullable IpAddress destination) {
         Flow(InetSocketAddress client, @Nullable IpAddress destination) {
             this(client, client.getAddress() instanceof Inet6Address ip ? ip.getScopeId() : 0, destination);
         }

@@ -43,8 +43,8 @@ class ForwardedPortTest {
             """;
 
     private static int runWithTwoLinks(Path log, String... command) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(
-                List.of("env", "unshare", "--net", "--map-root-user", "sh", "-c", SETUP, "sh"));
+        List<String> line =
+                new ArrayList<>(List.of("env", "unshare", "--net", "--map-root-user", "sh", "-c", SETUP, "sh"));
         line.addAll(List.of(command));
         Process process = new ProcessBuilder(line)
                 .redirectErrorStream(true)
@@ -85,7 +85,9 @@ class ForwardedPortTest {
                 // A new link drops its first packets.
                 while (!flows.containsKey(link)) {
                     client.send(new DatagramPacket(link.getBytes(UTF_8), link.length(), to));
-                    port.receive(500, (flow, payload) -> flows.put(UTF_8.decode(payload).toString(), flow));
+                    port.receive(
+                            500,
+                            (flow, payload) -> flows.put(UTF_8.decode(payload).toString(), flow));
                 }
             }
             flows.forEach((link, flow) -> port.send(UTF_8.encode(link), flow));
@@ -93,7 +95,8 @@ class ForwardedPortTest {
             for (String link : LINKS) {
                 DatagramPacket response = new DatagramPacket(new byte[16], 16);
                 Objects.requireNonNull(clients.get(link)).receive(response);
-                assertThat(new String(response.getData(), 0, response.getLength(), UTF_8)).isEqualTo(link);
+                assertThat(new String(response.getData(), 0, response.getLength(), UTF_8))
+                        .isEqualTo(link);
             }
         }
     }

@@ -54,8 +54,7 @@ public final class MemoryUdpSockets implements UdpSockets {
     /** Sends a client's datagram to the port that was forwarded last. */
     public void sendFrom(int clientPort, byte[] payload) {
         MemoryPort to = Objects.requireNonNull(port);
-        to.requests.add(
-                Map.entry(new UdpSockets.Flow(loopback(clientPort), LOOPBACK), ByteBuffer.wrap(payload)));
+        to.requests.add(Map.entry(new UdpSockets.Flow(loopback(clientPort), LOOPBACK), ByteBuffer.wrap(payload)));
         to.wakeup();
     }
 

@@ -168,7 +168,8 @@ final class TransportRegistry {
 
     /** Returns an acceptor that passes each link to {@code acceptor} as a connection. */
     static LinkAcceptor upgrading(ConnectionAcceptor acceptor) {
-        return link -> UpgradedLink.upgrade(link, link.relayLimit().map(InternalConnection::quotaOf).orElse(null), acceptor);
+        return link -> UpgradedLink.upgrade(
+                link, link.relayLimit().map(InternalConnection::quotaOf).orElse(null), acceptor);
     }
 
     Listening listenForLinks(Multiaddr address, LinkAcceptor acceptor) {

@@ -24,7 +24,8 @@ class JsonTest {
     @Test
     void keys_and_numbers_may_be_as_long_as_the_text() {
         String key = "k".repeat(100_000);
-        assertThat(Json.parse("{\"" + key + "\":1." + "0".repeat(100_000) + "}")).isEqualTo(Map.of(key, 1L));
+        assertThat(Json.parse("{\"" + key + "\":1." + "0".repeat(100_000) + "}"))
+                .isEqualTo(Map.of(key, 1L));
     }
 
     @Test
@@ -42,8 +43,35 @@ class JsonTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", " ", "[", "[1,]", "[1}", "{\"a\"", "{\"a\":}", "{\"a\":1,}", "{a:1}", "1 2", "01", "-01", "+1", "1.", ".5", "-",
-                "1e", "NaN", "nul", "undefined", "'a'", "\"\n\"", "\"\\x\"", "\"\\'\"", "\"\\u12\"", "\"\\u00\u01411\"", "\ufeff1", "1//", "\f1"
+                "",
+                " ",
+                "[",
+                "[1,]",
+                "[1}",
+                "{\"a\"",
+                "{\"a\":}",
+                "{\"a\":1,}",
+                "{a:1}",
+                "1 2",
+                "01",
+                "-01",
+                "+1",
+                "1.",
+                ".5",
+                "-",
+                "1e",
+                "NaN",
+                "nul",
+                "undefined",
+                "'a'",
+                "\"\n\"",
+                "\"\\x\"",
+                "\"\\'\"",
+                "\"\\u12\"",
+                "\"\\u00\u01411\"",
+                "\ufeff1",
+                "1//",
+                "\f1"
             })
     void text_that_a_browser_would_refuse_is_malformed(String text) {
         assertThatThrownBy(() -> Json.parse(text)).isInstanceOf(MalformedUpdate.class);

@@ -32,8 +32,7 @@ public final class AddressMigrations {
         // Each heartbeat from the new endpoint validates it again, which must not prolong the wait.
         Candidate earlier = candidates.get(peer.id, now);
         long sinceNs = earlier != null && endpoint.equals(peer.newEndpoint) ? earlier.sinceNs() : now;
-        candidates.put(
-                peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + expiryNs);
+        candidates.put(peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + expiryNs);
         peer.newEndpoint = endpoint;
     }
 

@@ -34,7 +34,8 @@ public abstract class UdpPorts {
      *
      * @param bufferBytes the requested kernel buffer size for each direction
      */
-    public final SocketPort open(InetSocketAddress local, int bufferBytes, UdpPort.Receiver receiver) throws IOException {
+    public final SocketPort open(InetSocketAddress local, int bufferBytes, UdpPort.Receiver receiver)
+            throws IOException {
         return local.getAddress().isAnyLocalAddress() && receiver.isListening()
                 ? new WildcardListener(local, bufferBytes, receiver, this)
                 : bindSocket(local, bufferBytes, /* shared= */ false, receiver);

@@ -116,7 +116,8 @@ final class WildcardListener implements SocketPort {
         if (from == null) {
             return wildcard;
         }
-        // Another port may have received at this address, as that of a STUN server does before a CHANGE-REQUEST is answered.
+        // Another port may have received at this address, as that of a STUN server does before a CHANGE-REQUEST is
+        // answered.
         if (!ports.containsKey(from) && from.isLoopback() && wildcard.covers(from)) {
             add(from);
         }
