@@ -548,6 +548,49 @@ class GroupLossTest {
         assertThat(orders.dropped()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 10, true", "2000, 10, true", "0, 600, true", "0, 10, false", "2000, 600, false"})
+    void a_withheld_message_arrives_although_the_member_has_left_and_joined_again(
+            int padding, int secondsAway, boolean correctedWhileAway) {
+        Peer reader = peer();
+        world.run(MOMENT);
+        world.host(reader).shiftClock(ofDays(1));
+        PeerGroup first = reader.joinGroup(KEYS);
+        peer().joinGroup(KEYS).publish("tea" + " ".repeat(padding));
+        world.run(MOMENT);
+        first.leave();
+        world.host(reader).shiftClock(ofDays(correctedWhileAway ? -1 : 0));
+        world.run(ofSeconds(secondsAway));
+
+        Subscription orders = reader.joinGroup(KEYS)
+                .subscribe(message -> read.add(message.text().strip()));
+        world.run(MOMENT);
+        world.host(reader).shiftClock(ofDays(correctedWhileAway ? 0 : -1));
+        world.run(MOMENT);
+        assertThat(read).containsExactly("tea");
+        assertThat(orders.dropped()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 60", "2000, 60"})
+    void a_member_that_joins_again_gets_only_what_its_peer_has_cached_for_it_meanwhile(int padding, int minutesAway) {
+        PeerGroup shop = peer().joinGroup(KEYS);
+        Peer office = peer();
+        readAll(office);
+        office.joinGroup(KEYS).publish("own");
+        shop.publish("tea" + " ".repeat(padding));
+        world.run(MOMENT);
+        office.joinGroup(KEYS).leave();
+        int cached = office.status().cachePackets();
+        shop.publish("milk" + " ".repeat(padding));
+        world.run(ofMinutes(minutesAway));
+        assertThat(office.status().cachePackets()).isGreaterThan(cached);
+
+        readAll(office);
+        world.run(ofMinutes(2));
+        assertThat(read).map(String::strip).containsExactly("tea", "milk");
+    }
+
     @Test
     @Tag("large")
     void a_listener_is_told_of_the_unicasts_that_overflow_their_queue() {

@@ -5,15 +5,18 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
+import dev.starling.peer.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -82,7 +85,11 @@ class GroupSimulationTest {
     /** Messages expire during both periods. The longer one also outlasts many renewals of each membership. */
     @SimulationTest(
             seeds = 2,
-            regressions = "20270108089,slow-tasks:member1@5109+8224=681,partition:member2+seed/member1@31239+8000")
+            regressions = {
+                "20270108089,slow-tasks:member1@5109+8224=681,partition:member2+seed/member1@31239+8000",
+                "20270109043,crash:member3@9739+100,clock-jump:member1@31613+100=483000",
+                "20270109087,crash:member3@29979+100,clock-jump:seed+member3@31906+6000=-645000"
+            })
     void members_that_come_and_go_hear_each_other_again_and_all_caches_expire(Simulation simulation) {
         Variety variety = new Variety(simulation);
         GroupKeys keys = variety.chooses("strict") ? KEYS.strict() : KEYS;
@@ -134,10 +141,18 @@ class GroupSimulationTest {
 
     /** Publishes short-lived messages, and may leave the group during the faults. */
     private void visit(Simulation simulation, Node node, PeerGroup group, Duration ttl) {
-        group.subscribe(message -> {
+        Subscription messages = group.subscribe(message -> {
             if (message.text().startsWith("healed")) {
                 received.get(node.name())
                         .add(message.text().substring(0, message.text().indexOf(':')));
+            }
+        });
+        // A strict group cannot tell a replay from a short-lived message that a clock jump makes seem expired.
+        messages.onFailure(lost -> {
+            if (lost.code() != PeerException.Code.TIMEOUT
+                    || !group.keys().isStrict()
+                    || !simulation.injectedFaults().contains(FaultKind.CLOCK_JUMP)) {
+                throw lost;
             }
         });
         while (!stopped) {

@@ -94,6 +94,7 @@ final class DeliveryQueue {
         SrpEvent.Delivered event = decrypt(next, /* once= */ true);
         if (event != null) {
             delivered.put(packet.packetId(), Boolean.TRUE, rememberedNs);
+            context.cache.markProcessed(packet.packetId());
             context.learnComposedIds(packet, next.message());
             context.counters.delivered();
             context.emit(event);
@@ -152,13 +153,23 @@ final class DeliveryQueue {
                 signed.author(),
                 /* verified= */ true,
                 content.payload());
-        if (!once || strict.admit(context, signed, () -> add(sealed))) {
+        if (!once || strict.admit(context, signed, () -> retry(sealed))) {
             return event;
         }
         if (strict.isWithheld(context, signed)) {
             context.emit(new SrpEvent.Withheld(event));
+        } else {
+            context.cache.markProcessed(sealed.packet().packetId());
         }
         return null;
+    }
+
+    /** Queues a withheld message again if its group is joined, even if this peer has left it in the meantime. */
+    private void retry(EncryptedMessage sealed) {
+        JoinedGroups.Group group = context.groups.get(sealed.packet());
+        if (group != null) {
+            add(new EncryptedMessage(group, sealed.packet(), sealed.message(), sealed.hops()));
+        }
     }
 
     /** Converts a field of a strict message to packet form, in which an all-zero value is {@link SrpPacket#UNSET}. */

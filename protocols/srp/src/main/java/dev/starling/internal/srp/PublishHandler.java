@@ -325,7 +325,9 @@ final class PublishHandler {
                     || !JoinedGroups.idOf(packet).equals(group)) {
                 continue;
             }
-            if ((undelivered.remove(id) || context.seenPackets.contains(id, context.now()))
+            undelivered.remove(id);
+            if ((unread.contains(id) || context.cache.wasReceived(id))
+                    && !context.cache.isProcessed(id)
                     && !deliveries.wasDelivered(id)) {
                 due.add(packet);
                 continue;
@@ -340,7 +342,13 @@ final class PublishHandler {
             }
         }
         due.sort(Comparator.comparingLong(packet -> context.cache.insertionOrder(packet.packetId())));
-        due.forEach(this::deliver);
+        for (SrpPacket packet : due) {
+            // An incomplete message is delivered when its last fragment arrives.
+            DeliveryQueue.EncryptedMessage sealed = context.setup.indexed() ? null : completeMessage(packet);
+            if (sealed != null) {
+                deliveries.add(sealed);
+            }
+        }
     }
 
     /**

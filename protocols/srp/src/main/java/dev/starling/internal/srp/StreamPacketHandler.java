@@ -189,7 +189,11 @@ final class StreamPacketHandler {
                 || !signed.content().about().equals(context.selfId)
                 || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().backingArray())))) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
-        } else if (strict.admit(context, signed, () -> deliverStrict(strict, head, sealed, source))) {
+        } else if (strict.admit(context, signed, () -> {
+            if (context.groups.isJoined(strict)) {
+                deliverStrict(strict, head, sealed, source);
+            }
+        })) {
             context.counters.delivered();
             context.emit(new SrpEvent.Streamed(
                     head.clusterId(),

@@ -76,17 +76,13 @@ final class StrictGroup implements JoinedGroups.Group {
     /**
      * Returns whether a message is unexpired and not a replay, and counts a rejection otherwise.
      *
-     * @param retry runs later if the message has only seemed expired because the local clock was ahead
+     * @param retry runs later if the message has only seemed expired because the local clock was ahead, even if the group was left
      */
     boolean admit(SrpContext context, SignedContent signed, Runnable retry) {
         if (ReplayWindow.isExpired(signed.content(), context.epochMs())) {
             context.reject(SrpRejection.STALE, "strict message");
             context.reached(SrpLimit.CLOCK_SKEW, ReplayWindow.CLOCK_SKEW_MS);
-            context.expired.hold(signed, context.now(), () -> {
-                if (context.groups.isJoined(this)) {
-                    retry.run();
-                }
-            });
+            context.expired.hold(signed, context.now(), retry);
             return false;
         }
         return admitOnce(context, signed);

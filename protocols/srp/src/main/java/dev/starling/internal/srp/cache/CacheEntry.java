@@ -28,6 +28,9 @@ public final class CacheEntry<P> extends Expiring {
     /** Whether the packet arrived by multicast rather than by a cache comparison. */
     boolean spreading;
 
+    /** Whether the message that begins with this packet was delivered, or refused as a replay. */
+    boolean processed;
+
     /** The list links: the older and the younger neighbour for each slot. */
     @SuppressWarnings("unchecked")
     final @Nullable CacheEntry<P>[] links = (CacheEntry<P>[]) new CacheEntry<?>[2 * CacheList.Slot.COUNT];

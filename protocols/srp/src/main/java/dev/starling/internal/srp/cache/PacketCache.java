@@ -417,6 +417,26 @@ public final class PacketCache<P> {
         return tally;
     }
 
+    /** Records that the message that begins with a cached packet was delivered, or refused as a replay. */
+    public void markProcessed(Bytes packetId) {
+        CacheEntry<P> entry = byId.get(packetId);
+        if (entry != null) {
+            entry.processed = true;
+        }
+    }
+
+    /** Returns whether a cached packet was {@linkplain #markProcessed processed}. */
+    public boolean isProcessed(Bytes packetId) {
+        CacheEntry<P> entry = byId.get(packetId);
+        return entry != null && entry.processed;
+    }
+
+    /** Returns whether a cached packet came from another peer in this run. */
+    public boolean wasReceived(Bytes packetId) {
+        CacheEntry<P> entry = byId.get(packetId);
+        return entry != null && entry.sender != null;
+    }
+
     /** Records that a cached packet arrived by multicast. */
     public void markSpreading(Bytes packetId) {
         CacheEntry<P> entry = byId.get(packetId);
