@@ -29,6 +29,7 @@
     <module>features/transfer</module>
     <module>features/documents</module>
     <module>features/services</module>
+    <module>features/spaces</module>
     <module>features/ipfs</module>
     <module>features/torrent</module>
     <module>features/webrtc</module>
@@ -198,6 +199,11 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-spaces</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

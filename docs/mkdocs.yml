@@ -25,6 +25,7 @@ nav:
       - docs/how-to/use-the-library.md
       - docs/tutorials/offline-delivery.md
       - docs/how-to/documents.md
+      - docs/how-to/spaces.md
       - docs/how-to/webrtc.md
       - docs/concepts/threading.md
       - docs/how-to/shutdown-and-cancellation.md

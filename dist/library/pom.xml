@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-spaces</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-ipfs</artifactId>
     </dependency>
     <dependency>

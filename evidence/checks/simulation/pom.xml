@@ -52,6 +52,13 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-spaces</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-torrent</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

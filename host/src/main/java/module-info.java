@@ -49,6 +49,7 @@ module dev.starling.host {
             dev.starling.services,
             dev.starling.simulator,
             dev.starling.sockets,
+            dev.starling.spaces,
             dev.starling.torrent,
             dev.starling.transfer,
             dev.starling.tunnels,
@@ -124,6 +125,7 @@ module dev.starling.host {
             dev.starling.groups,
             dev.starling.ipfs,
             dev.starling.seed,
+            dev.starling.spaces,
             dev.starling.transfer;
     exports dev.starling.internal.host.quic to
             dev.starling.simulator,
@@ -139,6 +141,7 @@ module dev.starling.host {
             dev.starling.services,
             dev.starling.simulator,
             dev.starling.sockets,
+            dev.starling.spaces,
             dev.starling.transfer,
             dev.starling.tunnels;
     exports dev.starling.internal.host.spi to
@@ -152,6 +155,7 @@ module dev.starling.host {
             dev.starling.services,
             dev.starling.simulator,
             dev.starling.sockets,
+            dev.starling.spaces,
             dev.starling.store,
             dev.starling.torrent,
             dev.starling.transfer,
@@ -162,6 +166,7 @@ module dev.starling.host {
             dev.starling.groups,
             dev.starling.programs,
             dev.starling.simulator,
+            dev.starling.spaces,
             dev.starling.store,
             dev.starling.transfer;
     exports dev.starling.internal.host.transport to

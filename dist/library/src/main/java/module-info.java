@@ -17,6 +17,7 @@ module dev.starling {
     requires transitive dev.starling.seed;
     requires transitive dev.starling.services;
     requires transitive dev.starling.simulator;
+    requires transitive dev.starling.spaces;
     requires transitive dev.starling.torrent;
     requires transitive dev.starling.tunnels;
 

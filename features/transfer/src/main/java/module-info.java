@@ -15,5 +15,6 @@ module dev.starling.transfer {
     exports dev.starling.internal.transfer.web to
             dev.starling.seed;
     exports dev.starling.internal.transfer.wormhole to
-            dev.starling.seed;
+            dev.starling.seed,
+            dev.starling.spaces;
 }

@@ -118,6 +118,11 @@ public final class Document {
         spareClientIds = Objects.requireNonNull(ids, "ids");
     }
 
+    /** Makes later local edits use another client id. */
+    void useClient(long client) {
+        own = store.of(client);
+    }
+
     /** Returns the approximate memory use in bytes, including pending updates. */
     public long memoryBytes() {
         return store.weight() + pending.weight() + held.weight();
@@ -318,6 +323,9 @@ public final class Document {
         try {
             T result = edit.in(transaction);
             requireRoom(Objects.requireNonNull(current));
+            if (local && provider != null && (transaction.hasContent() || transaction.hasAppliedUpdate)) {
+                provider.approve(transaction.addedWeight(), transaction.hasAppliedUpdate);
+            }
             succeeded = true;
             return result;
         } finally {

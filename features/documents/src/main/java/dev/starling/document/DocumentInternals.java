@@ -1,6 +1,7 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.documents.sync.AuthoredUpdates;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.DocumentAccess;
 import dev.starling.internal.documents.sync.DocumentProvider;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -275,6 +277,29 @@ final class DocumentInternals implements DocumentAccess {
     @Override
     public void guardEdits(Document document, Consumer<Runnable> guard) {
         document.guardEdits(guard);
+    }
+
+    @Override
+    public void useClient(Document document, long client) {
+        document.useClient(client);
+    }
+
+    @Override
+    public AuthoredUpdates replay(Document document, List<AuthoredUpdates.Update> history) {
+        return new AuthorQueues(document, history);
+    }
+
+    @Override
+    public OptionalLong clientOf(SharedMap map, String key) {
+        Item item = map.node.entry(LocalValues.string(key));
+        return item == null || item.isDeleted() ? OptionalLong.empty() : OptionalLong.of(item.client.id);
+    }
+
+    @Override
+    public OptionalLong clientOf(SharedType list, long index) {
+        return index < 0 || index >= list.node.length
+                ? OptionalLong.empty()
+                : OptionalLong.of(list.node.unit(index).item().client.id);
     }
 
     @Override

@@ -197,15 +197,21 @@ final class Item extends Struct {
 
     /** Like {@link #dependencies}, for an item that is not integrated. */
     List<StructId> namedIds() {
+        List<StructId> ids = origins();
+        if (parent instanceof StructId holder) {
+            ids.add(holder);
+        }
+        return ids;
+    }
+
+    /** Returns the ids of the units that were beside this item when it was inserted. */
+    List<StructId> origins() {
         List<StructId> ids = new ArrayList<>(2);
         if (originClient != null) {
             ids.add(new StructId(originClient, originClock));
         }
         if (rightClient != null) {
             ids.add(new StructId(rightClient, rightClock));
-        }
-        if (parent instanceof StructId holder) {
-            ids.add(holder);
         }
         return ids;
     }

@@ -38,7 +38,7 @@ public final class Documents {
 
     /** The state of one peer, which every call of {@link #on} shares. */
     private static final class PeerState implements HostProtocol {
-        final Map<Bytes, OpenDocument> documents = new ConcurrentHashMap<>();
+        final Map<Bytes, TopicDocument> documents = new ConcurrentHashMap<>();
         final List<Consumer<? super String>> listeners = new CopyOnWriteArrayList<>();
         final SharedResources shared;
         final Optional<DocumentJournals> journals;
@@ -71,7 +71,7 @@ public final class Documents {
 
         @Override
         public void end() {
-            documents.values().forEach(OpenDocument::stop);
+            documents.values().forEach(TopicDocument::stop);
             shared.exchanges().clear();
         }
     }
@@ -199,7 +199,7 @@ public final class Documents {
         return DocumentKeys.of(host, Objects.requireNonNull(name, "name"), "");
     }
 
-    private OpenDocument open(DocumentKeys keys) {
+    private TopicDocument open(DocumentKeys keys) {
         if (Thread.currentThread().isInterrupted()) {
             throw new PeerException(
                     PeerException.Code.INTERRUPTED,
@@ -225,12 +225,12 @@ public final class Documents {
         }
     }
 
-    private OpenDocument create(DocumentKeys keys, Gossip gossip, OptionalLong guest) {
+    private TopicDocument create(DocumentKeys keys, Gossip gossip, OptionalLong guest) {
         ProblemReporter problems = new ProblemReporter(keys.name(), host, open::report);
         // Browsers open rooms at will, and need no other peer.
         Consumer<TopicOptions> logging =
                 options -> options.label("the document \"" + keys.name() + "\"").warnIfAlone(guest.isEmpty());
-        return new OpenDocument(
+        return new TopicDocument(
                 open.shared,
                 () -> gossip.topic(keys.topic(), logging),
                 keys,
@@ -256,20 +256,20 @@ public final class Documents {
     }
 
     /** Returns a document that is open on a peer. */
-    static Optional<OpenDocument> find(ProtocolHost host, DocumentKeys keys) {
+    static Optional<TopicDocument> find(ProtocolHost host, DocumentKeys keys) {
         return host.findProtocol(PeerState.class).map(state -> state.documents.get(keys.id()));
     }
 
     /** Releases one reference, and returns whether it was the last. */
-    private boolean release(Bytes id, OpenDocument document) {
-        OpenDocument present =
+    private boolean release(Bytes id, TopicDocument document) {
+        TopicDocument present =
                 open.documents.computeIfPresent(id, (any, one) -> one == document && one.release() ? null : one);
         return present != document;
     }
 
     /** Handles an incoming synchronization stream. */
     private void answer(Stream stream) {
-        OpenDocument document = requestedDocument(stream);
+        TopicDocument document = requestedDocument(stream);
         if (document == null) {
             return;
         }
@@ -282,16 +282,16 @@ public final class Documents {
     }
 
     private void answerEphemeral(Stream stream) {
-        OpenDocument document = requestedDocument(stream);
+        TopicDocument document = requestedDocument(stream);
         if (document != null) {
             stream.timeout(Duration.ZERO);
             document.answerEphemeral(stream);
         }
     }
 
-    private @Nullable OpenDocument requestedDocument(Stream stream) {
-        stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
-        OpenDocument document = open.documents.get(Bytes.wrap(stream.readExactly(DocumentKeys.ID_BYTES)));
+    private @Nullable TopicDocument requestedDocument(Stream stream) {
+        stream.timeout(TopicDocument.EXCHANGE_TIMEOUT);
+        TopicDocument document = open.documents.get(Bytes.wrap(stream.readExactly(DocumentKeys.ID_BYTES)));
         if (document == null) {
             stream.reset();
         }

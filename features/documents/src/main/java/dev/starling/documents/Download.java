@@ -25,7 +25,7 @@ final class Download {
     /** An interrupted download that has received less than this starts again, from any neighbour. */
     private static final int KEPT_BYTES_MIN = 4 << 10;
 
-    private final OpenDocument document;
+    private final TopicDocument document;
     private final SyncChannel channel;
     private final Transfers transfers;
     private final ProblemReporter problems;
@@ -33,7 +33,7 @@ final class Download {
 
     private boolean progressed;
 
-    Download(OpenDocument document, SyncChannel channel, Transfers transfers, ProblemReporter problems) {
+    Download(TopicDocument document, SyncChannel channel, Transfers transfers, ProblemReporter problems) {
         this.problems = problems;
         this.document = document;
         this.channel = channel;

@@ -25,13 +25,13 @@ final class Exchange {
 
     private record Done(SyncResult result, Digest digest) {}
 
-    private final OpenDocument document;
+    private final TopicDocument document;
     private final SyncChannel channel;
     private final Download download;
     private final Upload upload;
     private @Nullable Digest shared;
 
-    Exchange(OpenDocument document, SyncChannel channel, Transfers transfers, ProblemReporter problems) {
+    Exchange(TopicDocument document, SyncChannel channel, Transfers transfers, ProblemReporter problems) {
         this.document = document;
         this.channel = channel;
         download = new Download(document, channel, transfers, problems);
@@ -96,7 +96,7 @@ final class Exchange {
     }
 
     private Done download(Digest remote) {
-        channel.timeout(OpenDocument.EXCHANGE_TIMEOUT);
+        channel.timeout(TopicDocument.EXCHANGE_TIMEOUT);
         SyncResult result = download.run(remote);
         Digest digest = upload.offer();
         boolean unstored = result == SyncResult.COMPLETE && !document.awaitConfirmable(STORE_TIMEOUT);

@@ -54,7 +54,7 @@ final class GroupOutbox {
 
     private record Batch(byte[] update, Publication publication, long publishedMs) {}
 
-    private final OpenDocument document;
+    private final TopicDocument document;
     private final ProtocolHost host;
     private final String storeName;
     private final @Nullable Journal journal;
@@ -88,7 +88,7 @@ final class GroupOutbox {
      * @param index the number of groups through which the document is already replicated
      */
     GroupOutbox(
-            OpenDocument document,
+            TopicDocument document,
             ProtocolHost host,
             DocumentKeys keys,
             int index,

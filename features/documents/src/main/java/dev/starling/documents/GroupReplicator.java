@@ -92,7 +92,7 @@ final class GroupReplicator {
         }
     }
 
-    private final OpenDocument document;
+    private final TopicDocument document;
     private final PeerGroup group;
     private final ProtocolHost host;
     private final DocumentKeys keys;
@@ -130,7 +130,7 @@ final class GroupReplicator {
     private final GroupOutbox outbox;
 
     GroupReplicator(
-            OpenDocument document,
+            TopicDocument document,
             PeerGroup group,
             ProtocolHost host,
             DocumentKeys keys,

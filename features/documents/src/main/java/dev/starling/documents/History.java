@@ -44,11 +44,11 @@ public final class History {
     public record Entry(String id, Map<String, @Nullable Object> fields, boolean own) {}
 
     private final OpenDocument document;
-    private final SharedArray list;
     private final RandomGenerator random;
     private final ProblemReporter problems;
 
     // The document's lock guards the following fields.
+    private SharedArray list;
     private final CausalOrder<Entry> order = new CausalOrder<>(PREDECESSOR_TIMEOUT_NS);
     private final Deque<Entry> unread = new ArrayDeque<>();
     private long nowNs;
@@ -63,6 +63,19 @@ public final class History {
         this.nowNs = nowNs;
         take(list.toList(), 0, false);
         list.observe(this::onChange);
+    }
+
+    /** Continues with the list of a rebuilt document, and queues the messages that the earlier list lacked. The caller holds the lock. */
+    void replaceList(SharedArray rebuilt) {
+        list = rebuilt;
+        long index = 0;
+        for (Object value : rebuilt.toList()) {
+            if (value instanceof Map<?, ?> map && map.get(ID) instanceof String id && !order.isKnown(id)) {
+                take(List.of(value), index, false);
+            }
+            index++;
+        }
+        rebuilt.observe(this::onChange);
     }
 
     private void onChange(Change change) {

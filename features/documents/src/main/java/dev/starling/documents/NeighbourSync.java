@@ -20,7 +20,7 @@ final class NeighbourSync {
     /** @param shared a state of this replica that the neighbour has, if the exchange is complete */
     private record Outcome(SyncResult result, @Nullable Digest shared) {}
 
-    private final OpenDocument document;
+    private final TopicDocument document;
     private final SharedResources peer;
     private final DocumentKeys keys;
     private final ProblemReporter problems;
@@ -35,7 +35,7 @@ final class NeighbourSync {
     private boolean closed;
 
     NeighbourSync(
-            OpenDocument document,
+            TopicDocument document,
             SharedResources peer,
             DocumentKeys keys,
             ProblemReporter problems,
@@ -146,7 +146,7 @@ final class NeighbourSync {
 
     private Outcome open(PeerId neighbour) {
         try (Stream stream = peer.peer().open(neighbour, Documents.PROTOCOL)) {
-            stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
+            stream.timeout(TopicDocument.EXCHANGE_TIMEOUT);
             return exchange(stream, /* initiator= */ true);
         } catch (PeerException | MalformedUpdate failure) {
             peer.host().incrementCounter("documents-not-compared");

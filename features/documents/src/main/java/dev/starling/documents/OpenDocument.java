@@ -1,190 +1,31 @@
 package dev.starling.documents;
 
-import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
-
-import dev.starling.config.RoomConfig;
-import dev.starling.core.Bytes;
-import dev.starling.core.Env;
 import dev.starling.document.Document;
-import dev.starling.document.MalformedUpdate;
 import dev.starling.document.MalformedUpdate.DocumentFull;
-import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Callbacks;
-import dev.starling.internal.core.util.Nanos;
-import dev.starling.internal.documents.rooms.RoomInput;
-import dev.starling.internal.documents.sync.Digest;
-import dev.starling.internal.documents.sync.DocumentProvider;
-import dev.starling.internal.documents.sync.StagedUpdate;
-import dev.starling.internal.host.serving.Succession;
-import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
-import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
-import dev.starling.peer.Pending;
-import dev.starling.peer.Stream;
-import dev.starling.peer.Subscription;
-import dev.starling.peer.protocol.Inbox;
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.topics.Sent;
-import dev.starling.topics.Topic;
-import dev.starling.topics.TopicMessage;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared document that is open on a peer. Edits are sent at once to all peers that have it open, and a peer fetches
- * missed edits from any neighbour. This class is thread-safe. Methods without a timeout block only on the document's
+ * A shared document that is open on a peer, either by its name and secret or in a space. Edits are sent at once to all peers that share it,
+ * and a peer fetches missed edits from any neighbour. This class is thread-safe. Methods without a timeout block only on the document's
  * lock.
  */
-public final class OpenDocument implements AutoCloseable {
-    /** The timeout for an exchange that makes no progress. */
-    static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(20);
-
-    /** A longer update is only announced in the topic, and its receivers fetch it. */
-    private static final int MESSAGE_BYTES_MAX = 48 << 10;
-
-    /** The limit of a group message, and so of an update that is worth joining from its parts. */
-    private static final int JOINED_BYTES_MAX = 1 << 20;
-
-    /** Missing edits are reported if neither a neighbour nor a group has supplied them within this time. */
-    private static final long GAP_REPORT_NS = 60 * Nanos.SECOND;
-
-    private static final int CLIENT_BITS = 32;
-    private static final byte UPDATE = 0;
-    private static final byte ANNOUNCEMENT = 1;
-    private static final byte PRESENCE = 2;
-    /** The origin of remote updates, which are not published again. */
-    private enum Origin {
-        TOPIC,
-        /** An exchange or a group. */
-        FETCHED
-    }
-
-    private final SharedResources shared;
-    private final ProtocolHost host;
-    private final DocumentKeys keys;
-    private final Predicate<OpenDocument> closed;
-    private final Topic topic;
-    private final Subscription messages;
-    private final NeighbourSync sync;
-    private final EditBacklog backlog;
-    private final Inbox<Boolean> changes;
+public abstract class OpenDocument implements AutoCloseable {
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
-    private final Ticker ticker;
-    private final Runnable tick = this::tick;
-    private final @Nullable DocumentStore store;
-    /** The peer of this process whose successor this peer is, if that has a store. */
-    private final @Nullable ProtocolHost storingPredecessor;
 
-    private final ProblemReporter problems;
-    private final long loaded;
-
-    /** Guards the document and the following fields. */
-    private final Object lock;
-
-    private final EditGate gate;
-
-    private final Document document;
-    private final HashRandom random;
-    private final UnannouncedUpdates unannounced = new UnannouncedUpdates();
-    private final Map<String, History> histories = new LinkedHashMap<>();
-    private final List<GroupReplicator> groups = new CopyOnWriteArrayList<>();
-
-    /** What was new to this replica in the last remote update. */
-    private List<byte[]> lastRemoteParts = List.of();
-
-    /** This document's share of {@link SharedResources#documentsBytes}. */
-    private long accountedBytes;
-    /** Whether the topic has missed an update, which the neighbours must then fetch. */
-    private boolean announcementDue;
-
-    private long gapFromNs = Env.NEVER;
-    private boolean wasWriting;
-
-    private long nowNs;
-    private boolean stopped;
-    private int opened;
-    private @Nullable Presence presence;
-    private final EphemeralStreams ephemeral;
-
-    /**
-     * Opens the document.
-     *
-     * @param storeFactory loads the stored content and returns the store, or null if the peer has none
-     * @param closed calls {@link #release} while no other thread can open the document, and returns whether that was
-     *     the last reference
-     */
-    OpenDocument(
-            SharedResources shared,
-            Supplier<Topic> joinTopic,
-            DocumentKeys keys,
-            ProblemReporter problems,
-            Function<Document, @Nullable DocumentStore> storeFactory,
-            Predicate<OpenDocument> closed) {
-        this.problems = problems;
-        this.shared = shared;
-        host = shared.host();
-        ticker = shared.ticker();
-        this.keys = keys;
-        this.closed = closed;
-        random = shared.random();
-        document = new Document(random.nextLong(1L << CLIENT_BITS));
-        CRDT.redrawClientIdFrom(document, () -> random.nextLong(1L << CLIENT_BITS));
-        document.memoryBytesMax(shared.documentsBytesMax());
-        lock = document;
-        gate = new EditGate(lock);
-        CRDT.guardEdits(document, gate::edit);
-        ephemeral = new EphemeralStreams(shared, keys, this::toPresence);
-        long empty = document.memoryBytes();
-        store = storeFactory.apply(document);
-        storingPredecessor = Succession.predecessorOf(host)
-                .map(ProtocolHost::of)
-                .filter(predecessor -> predecessor.store().isPresent())
-                .orElse(null);
-        loaded = document.memoryBytes() - empty;
-        account(document.memoryBytes());
-        CRDT.setProvider(document, new Replication());
-        changes = host.inbox(
-                "changes of " + keys.name(),
-                (Boolean remote) -> Callbacks.forEach(observers, observer -> observer.accept(remote)),
-                change -> 0,
-                ended -> {});
-        sync = new NeighbourSync(this, shared, keys, problems, this::neighbours);
-        topic = joinTopic.get();
-        backlog = new EditBacklog(
-                topic,
-                () -> sync.syncWithAny(/* retries= */ false),
-                this::storeForLater,
-                host.store().isPresent(),
-                () -> !groups.isEmpty());
-        InternalHost.of(host).linger().remove(topic);
-        InternalHost.of(host).linger().add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
-        messages = topic.subscribe(this::received);
-        // Replicas compare their states, which repairs a lost update.
-        messages.onFailure(lost -> {});
-        ticker.add(tick);
-        if (store != null) {
-            store.recover(host);
-        }
-    }
+    OpenDocument() {}
 
     /** Returns the name with which the document was opened. */
-    public String name() {
-        return keys.name();
-    }
+    public abstract String name();
 
     /**
      * Reads and edits the document under its lock, and returns the function's result. All edits form one transaction.
@@ -203,15 +44,8 @@ public final class OpenDocument implements AutoCloseable {
         return result.getFirst();
     }
 
-    /**
-     * Runs a function under the lock without a transaction, so that each update keeps its origin and is reported at
-     * once.
-     */
-    <T> T locked(Function<? super Document, T> use) {
-        synchronized (lock) {
-            return use.apply(document);
-        }
-    }
+    /** Runs a function under the lock without a transaction, so that each update keeps its origin and is reported at once. */
+    abstract <T> T locked(Function<? super Document, T> use);
 
     /** Like {@link #withLock}, without a result. */
     public void edit(Consumer<? super Document> edit) {
@@ -222,9 +56,7 @@ public final class OpenDocument implements AutoCloseable {
      * Edits the document with an origin. Observers, undo histories and {@link #onChange} treat a change with a non-null
      * origin as remote.
      */
-    public void edit(@Nullable Object origin, Consumer<? super Document> edit) {
-        document.transact(origin, () -> edit.accept(document));
-    }
+    public abstract void edit(@Nullable Object origin, Consumer<? super Document> edit);
 
     /**
      * Adds a listener that is called after each change, with true for a remote change. It runs on a handler thread, and
@@ -235,15 +67,15 @@ public final class OpenDocument implements AutoCloseable {
         observers.add(observer);
     }
 
-    /** Returns the number of directly connected peers that have the document open. */
-    public int peerCount() {
-        return topic.peers().size();
+    void notifyObservers(boolean remote) {
+        Callbacks.forEach(observers, observer -> observer.accept(remote));
     }
 
+    /** Returns the number of directly connected peers that have the document open. */
+    public abstract int peerCount();
+
     /** Blocks until another peer has the document open. Returns false after the timeout. */
-    public boolean awaitPeers(Duration timeout) {
-        return topic.awaitPeers(1, timeout);
-    }
+    public abstract boolean awaitPeers(Duration timeout);
 
     /**
      * Blocks until this replica and one neighbour have exchanged all their updates, and each side with a store has made them
@@ -251,17 +83,7 @@ public final class OpenDocument implements AutoCloseable {
      *
      * @return false if the time runs out, or if either side has reached its memory limit or cannot write its store
      */
-    public boolean awaitSynced(Duration timeout) {
-        if (!topic.awaitPeers(1, timeout)) {
-            return false;
-        }
-        Pending<Boolean> synced = sync.syncWithAny(/* retries= */ true);
-        try {
-            return synced.await(timeout).orElse(false);
-        } finally {
-            synced.complete(false);
-        }
-    }
+    public abstract boolean awaitSynced(Duration timeout);
 
     /**
      * Blocks until all edits so far are durable on disk. Without this call, they are written shortly afterwards.
@@ -269,440 +91,29 @@ public final class OpenDocument implements AutoCloseable {
      * @return false if the peer has no store, the store cannot take the edits ({@link Documents#onProblem} reports
      *     why), or the time runs out
      */
-    public boolean awaitStored(Duration timeout) {
-        groups.forEach(GroupReplicator::saveOutbox);
-        return store != null && awaitStored(store, timeout);
-    }
-
-    private boolean awaitStored(DocumentStore present, Duration timeout) {
-        if (locked(any -> present.isBehind()) && !awaitDurable(timeout)) {
-            return false;
-        }
-        long losses;
-        long version;
-        long edit;
-        synchronized (lock) {
-            losses = present.losses();
-            present.restore();
-            if (!present.isComplete()) {
-                return false;
-            }
-            version = present.beginFlush();
-            edit = backlog.latest();
-        }
-        if (!awaitDurable(timeout)) {
-            return false;
-        }
-        // The store may have noticed only during that write that its files were removed.
-        if (locked(any -> present.losses()) != losses) {
-            return awaitStored(timeout);
-        }
-        present.onDurable(version);
-        backlog.onDurable(edit);
-        problems.reportWritten();
-        return true;
-    }
-
-    /** Returns whether the peer's store takes all edits. The caller holds the lock. */
-    boolean isStored() {
-        return store != null && (store.isComplete() || store.isBehind());
-    }
-
-    /** Returns whether this peer may confirm its present state to others: it is durable, or the process has no store for it. */
-    boolean isConfirmable() {
-        return store != null ? store.isDurable() : storingPredecessor == null;
-    }
-
-    /** Blocks until this peer may confirm the state that it had at this call, and returns false if it cannot. */
-    boolean awaitConfirmable(Duration timeout) {
-        if (store != null || storingPredecessor == null) {
-            return isConfirmable() || awaitStored(timeout);
-        }
-        OpenDocument stored = Documents.find(storingPredecessor, keys).orElse(null);
-        if (stored == null) {
-            return false;
-        }
-        byte[] vector = stored.locked(Document::stateVector);
-        byte[] difference = locked(own -> CRDT.integratedDifference(own, vector));
-        return stored.applyDifference(difference) && stored.awaitConfirmable(timeout);
-    }
-
-    /** Makes the edits durable for a close without neighbours. */
-    private Pending<Boolean> storeForLater() {
-        Pending<Boolean> stored = host.pending();
-        if (store == null) {
-            stored.complete(false);
-        } else {
-            host.spawn("document flush", () -> {
-                try {
-                    stored.complete(awaitStored(EXCHANGE_TIMEOUT));
-                } catch (PeerException closedMeanwhile) {
-                    stored.complete(false);
-                }
-            });
-        }
-        return stored;
-    }
-
-    private boolean awaitDurable(Duration timeout) {
-        Pending<Boolean> durable = host.pending();
-        host.store().orElseThrow().whenDurable(durable::complete);
-        Optional<Boolean> written = durable.await(timeout);
-        if (written.equals(Optional.of(false)) && !locked(any -> stopped)) {
-            problems.report(ProblemReporter.Kind.WRITE_FAILED);
-        }
-        return written.orElse(false);
-    }
+    public abstract boolean awaitStored(Duration timeout);
 
     /**
      * Returns the root list with this name as a log of messages in causal order. The same name returns the same object.
      */
-    public History messageLog(String name) {
-        synchronized (lock) {
-            return histories.computeIfAbsent(
-                    name, any -> new History(this, document.array(name), random, problems, nowNs));
-        }
-    }
+    public abstract History messageLog(String name);
 
     /**
      * Also replicates the document through a group of the Stream Relay Protocol, for members that no libp2p stream
      * reaches. They must call this method too, and they need the secrets of both the group and the document.
+     *
+     * @throws UnsupportedOperationException for a document of a space, because a group cannot verify its authors
      */
-    public OpenDocument replicateThrough(PeerGroup group) {
-        GroupReplicator carrier = new GroupReplicator(this, group, host, keys, random, problems, groups.size());
-        synchronized (lock) {
-            groups.add(carrier);
-        }
-        return this;
-    }
+    public abstract OpenDocument replicateThrough(PeerGroup group);
 
     /**
      * Returns the ephemeral state of the document's users on all peers and in browsers. This peer tracks it from the
      * first call onwards.
      */
-    public Presence presence() {
-        return presence(RoomConfig.DEFAULT);
-    }
+    public abstract Presence presence();
 
-    /** Returns the presence. The limits apply only if this call creates it. */
-    Presence presence(RoomConfig config) {
-        synchronized (lock) {
-            Presence present = presence;
-            if (present == null) {
-                present = new Presence(
-                        document,
-                        config,
-                        lock,
-                        host,
-                        keys.name(),
-                        random,
-                        (payload, left) -> {
-                            if (!publish(PRESENCE, payload.backingArray(), sent -> left.run())) {
-                                left.run();
-                            }
-                        },
-                        ephemeral::send);
-                presence = present;
-            }
-            return present;
-        }
-    }
-
-    // ---- sending and receiving
-
-    /** Receives the document's changes. The document calls it under the lock. */
-    private final class Replication implements DocumentProvider {
-        @Override
-        public void updated(List<byte[]> parts, @Nullable Object origin) {
-            changed(parts, origin);
-        }
-
-        /** A group delivers a message only once, and a browser drops what is confirmed. A neighbour would send its update again. */
-        @Override
-        public void held(byte[] update, @Nullable Object origin) {
-            if (store != null && origin != Origin.TOPIC && !(origin instanceof DocumentStore)) {
-                store.appendHeld(update);
-            }
-        }
-
-        @Override
-        public long memoryBytesMax(@Nullable Object origin) {
-            long others = shared.documentsBytes().get() - accountedBytes;
-            if (!(origin instanceof Origin)) {
-                for (GroupReplicator group : groups) {
-                    others += group.outboxBytes();
-                }
-            }
-            return origin instanceof DocumentStore ? Long.MAX_VALUE : shared.documentsBytesMax() - others;
-        }
-    }
-
-    private void account(long bytes) {
-        shared.documentsBytes().addAndGet(bytes - accountedBytes);
-        accountedBytes = bytes;
-    }
-
-    private void changed(List<byte[]> parts, @Nullable Object origin) {
-        account(stopped ? 0 : document.memoryBytes());
-        if (store != null) {
-            store.append(parts);
-        }
-        if (origin instanceof Origin) {
-            lastRemoteParts = parts;
-        } else {
-            // A browser has its own copy of its edits.
-            long edit = origin instanceof DocumentStore || (presence != null && presence.isHandlingBrowser())
-                    ? 0
-                    : backlog.add();
-            send(parts, edit);
-        }
-        changes.put(origin != null);
-        if (presence != null) {
-            presence.scheduleTick();
-        }
-    }
-
-    /** An update that the topic cannot take is replaced by an announcement, so a fast writer needs no queue. */
-    private void send(List<byte[]> parts, long edit) {
-        boolean joinable = parts.size() == 1
-                || parts.stream().mapToLong(part -> part.length).sum() <= JOINED_BYTES_MAX;
-        byte[] update = joinable ? CRDT.merge(parts) : null;
-        announcementDue |= update == null
-                || update.length >= MESSAGE_BYTES_MAX
-                || announcementDue
-                || !publish(UPDATE, update, sent -> {
-                    if (sent) {
-                        backlog.onSent(edit, edit);
-                    }
-                });
-        announceIfDue();
-        if (update != null) {
-            groups.forEach(group -> group.changed(update, edit));
-        } else if (!groups.isEmpty()) {
-            problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
-        }
-    }
-
-    private void announceIfDue() {
-        announcementDue = announcementDue && !publish(ANNOUNCEMENT, new byte[0], sent -> {});
-    }
-
-    /** Returns false if the topic has no room for the message. */
-    private boolean publish(byte kind, byte[] content, Consumer<Boolean> left) {
-        if (stopped) {
-            return true;
-        }
-        byte[] message =
-                ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
-        Optional<Pending<Sent>> result = topic.tryPublish(keys.encrypt(message, random));
-        result.ifPresent(pending -> {
-            var unused = pending.toCompletionStage()
-                    .whenComplete((sent, failure) ->
-                            left.accept(failure == null && !sent.to().isEmpty()));
-        });
-        return result.isPresent();
-    }
-
-    private void received(TopicMessage message) {
-        byte[] opened = keys.decrypt(message.content().backingArray()).orElse(null);
-        if (opened == null || opened.length == 0) {
-            host.incrementCounter("documents-unreadable");
-            return;
-        }
-        byte[] content = Arrays.copyOfRange(opened, 1, opened.length);
-        switch (opened[0]) {
-            case UPDATE -> {
-                synchronized (lock) {
-                    if (apply(() -> document.apply(content, Origin.TOPIC))) {
-                        unannounced.onTopicUpdate(content);
-                    }
-                    lastRemoteParts = List.of();
-                }
-            }
-            case ANNOUNCEMENT -> sync.onAnnouncement(message.via());
-            case PRESENCE -> toPresence(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
-            default -> host.incrementCounter("documents-unreadable");
-        }
-    }
-
-    /** Passes an input to the presence, if the application has requested one. */
-    private void toPresence(RoomInput input) {
-        Presence present;
-        synchronized (lock) {
-            present = presence;
-        }
-        if (present != null) {
-            present.handle(input);
-        }
-    }
-
-    /** Applies a remote update, and returns whether it was valid and fitted into memory. The caller holds the lock. */
-    private boolean apply(Runnable applying) {
-        long dropped = document.droppedUpdates();
-        try {
-            applying.run();
-            return true;
-        } catch (DocumentFull full) {
-            problems.report(ProblemReporter.Kind.FULL);
-            return false;
-        } catch (MalformedUpdate wrong) {
-            host.incrementCounter("documents-malformed");
-            return false;
-        } finally {
-            if (document.droppedUpdates() > dropped) {
-                problems.report(ProblemReporter.Kind.WAITING_DROPPED);
-            }
-        }
-    }
-
-    // ---- synchronizing with a neighbour
-
-    /** Runs every second on the host's event loop, which serves other protocols too and must not wait for a long edit. */
-    private void tick() {
-        gate.runUnlessEditing(this::maintain);
-    }
-
-    private void maintain() {
-        long now = host.eventLoop().nowNs();
-        Digest digest;
-        boolean hasGap;
-        boolean spread;
-        synchronized (lock) {
-            if (stopped) {
-                return;
-            }
-            nowNs = now;
-            if (store != null) {
-                store.restore();
-                watchWrites(store);
-            }
-            announceIfDue();
-            groups.forEach(group -> group.tick(now));
-            for (History history : histories.values()) {
-                if (history.tick(now)) {
-                    changes.put(true);
-                }
-            }
-            if (presence != null) {
-                presence.tick(now);
-                ephemeral.connect(presence.ephemeralSources(), this::neighbours, now);
-            }
-            digest = CRDT.digest(document);
-            hasGap = document.hasPendingUpdates();
-            spread = unannounced.isDue(now);
-        }
-        watchGap(hasGap, now);
-        sync.tick(now, digest, hasGap, spread);
-    }
-
-    /** Finds out why entries have waited for the disk at two ticks in a row, even if the application never calls {@link #awaitStored}. */
-    private void watchWrites(DocumentStore present) {
-        boolean writing = present.isWriting();
-        if (writing && wasWriting) {
-            host.store().orElseThrow().whenDurable(durable -> {
-                if (!durable && present.isWriting()) {
-                    problems.report(ProblemReporter.Kind.WRITE_FAILED);
-                }
-            });
-        } else if (!writing && wasWriting && present.isComplete()) {
-            problems.reportWritten();
-        }
-        wasWriting = writing;
-    }
-
-    private void watchGap(boolean hasGap, long now) {
-        if (!hasGap) {
-            gapFromNs = Env.NEVER;
-            problems.forget(ProblemReporter.Kind.EDITS_MISSING);
-        } else if (gapFromNs == Env.NEVER) {
-            gapFromNs = now;
-        } else if (now - gapFromNs >= GAP_REPORT_NS && !sync.isDownloading()) {
-            gapFromNs = now;
-            problems.report(ProblemReporter.Kind.EDITS_MISSING);
-        }
-    }
-
-    private List<PeerId> neighbours() {
-        List<PeerId> neighbours = new ArrayList<>(topic.peers());
-        Succession.partnerIn(host, topic.name()).ifPresent(neighbours::add);
-        return neighbours;
-    }
-
-    NeighbourSync sync() {
-        return sync;
-    }
-
-    /** Handles a neighbour's request for ephemeral updates. */
-    void answerEphemeral(Stream stream) {
-        boolean shown;
-        synchronized (lock) {
-            shown = presence != null;
-        }
-        if (shown) {
-            ephemeral.answer(stream);
-        } else {
-            stream.reset();
-        }
-    }
-
-    /**
-     * Applies the difference from a neighbour, and notes that other neighbours may lack it too.
-     *
-     * @return false if the update is invalid or too large, or the document is closed
-     */
-    boolean applyDifference(byte[] difference) {
-        return applyFetched(() -> document.apply(difference, Origin.FETCHED));
-    }
-
-    /** Like {@link #applyDifference(byte[])}, for one that has arrived in parts. */
-    boolean applyDifference(StagedUpdate difference) {
-        return applyFetched(() -> difference.commit(Origin.FETCHED));
-    }
-
-    private boolean applyFetched(Runnable applying) {
-        synchronized (lock) {
-            lastRemoteParts = List.of();
-            boolean taken = !stopped && apply(applying);
-            lastRemoteParts.forEach(part -> unannounced.onFetched(part, nowNs));
-            lastRemoteParts = List.of();
-            return taken;
-        }
-    }
-
-    // ---- closing
-
-    EditBacklog backlog() {
-        return backlog;
-    }
-
-    /** Adds a reference, which a call of {@link #close} releases. */
-    OpenDocument retain(boolean forBrowser) {
-        synchronized (lock) {
-            opened++;
-            if (store != null && !forBrowser) {
-                store.adopt();
-            }
-        }
-        return this;
-    }
-
-    /** Returns the memory use of the stored content if there is only one reference, and 0 otherwise. */
-    long loadedForBrowsers() {
-        synchronized (lock) {
-            return opened == 1 ? loaded : 0;
-        }
-    }
-
-    /** Releases a reference. After the last one, the store holds the complete document. */
-    boolean release() {
-        synchronized (lock) {
-            boolean last = --opened == 0;
-            if (last && store != null) {
-                store.close();
-            }
-            return last;
-        }
-    }
+    /** Returns this document if browsers can edit it, and otherwise throws {@link UnsupportedOperationException}. */
+    abstract TopicDocument forBrowsers();
 
     /**
      * Releases the document. Call it once for each time that it was opened. The last call waits like {@link Peer#close} until
@@ -710,44 +121,5 @@ public final class OpenDocument implements AutoCloseable {
      * are lost unless this peer has a store. If that store has failed to write them, closing the peer throws.
      */
     @Override
-    public void close() {
-        if (locked(any -> opened == 1 && !stopped)) {
-            InternalHost.of(host).linger().await(List.of(this));
-        }
-        closeNow();
-    }
-
-    /** Releases the document without waiting, for a caller that holds a monitor. */
-    void closeNow() {
-        if (closed.test(this) && stop()) {
-            InternalHost.of(host).linger().abandon(List.of(this));
-            messages.close();
-            topic.close();
-        }
-    }
-
-    /** Stops all work, because the peer or the document is closed. Returns false if it had stopped already. */
-    boolean stop() {
-        List<GroupReplicator> carriers;
-        synchronized (lock) {
-            if (stopped) {
-                return false;
-            }
-            if (presence != null) {
-                presence.close();
-            }
-            stopped = true;
-            account(0);
-            if (store != null) {
-                store.close();
-            }
-            carriers = List.copyOf(groups);
-        }
-        carriers.forEach(GroupReplicator::close);
-        ticker.remove(tick);
-        changes.close();
-        sync.close();
-        ephemeral.close();
-        return true;
-    }
+    public abstract void close();
 }

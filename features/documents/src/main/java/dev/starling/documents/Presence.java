@@ -132,6 +132,13 @@ public final class Presence {
         return Json.parse(json) instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();
     }
 
+    /** Returns the other peer that has signed the state of a client, or empty if the client is unknown or belongs to this peer. */
+    public Optional<PeerId> peerOf(long client) {
+        synchronized (lock) {
+            return room.peerOf(client);
+        }
+    }
+
     /** Adds a listener that is called on a handler thread when a user joins, leaves or changes state. */
     public void onChange(Runnable observer) {
         Objects.requireNonNull(observer, "observer");

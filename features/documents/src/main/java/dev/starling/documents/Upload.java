@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of a neighbour's {@link Download}. */
 final class Upload {
-    private final OpenDocument document;
+    private final TopicDocument document;
     private final SyncChannel channel;
     private final Transfers transfers;
 
@@ -29,7 +29,7 @@ final class Upload {
     private @Nullable PartSource parts;
     private boolean hasSent;
 
-    Upload(OpenDocument document, SyncChannel channel, Transfers transfers) {
+    Upload(TopicDocument document, SyncChannel channel, Transfers transfers) {
         this.document = document;
         this.channel = channel;
         this.transfers = transfers;

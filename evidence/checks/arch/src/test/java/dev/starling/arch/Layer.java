@@ -19,7 +19,7 @@ enum Layer {
     /** The state machines of protocols, with their values. */
     PROTOCOLS("""
             libp2p internal.nat internal.srp internal.libp2p internal.quic
-            document internal.documents
+            document internal.documents spaces.Role internal.spaces
             transfer.Code transfer.Hints transfer.TransitAddress internal.transfer.wormhole
             internal.ipfs.bitswap internal.ipfs.exchange.ProviderRecord internal.ipfs.ipld internal.ipfs.unixfs
             internal.torrent
@@ -33,7 +33,7 @@ enum Layer {
     /** The host, and the features' code for both worlds. */
     PEER("""
             peer datagram dht reach resumable topics internal.host internal.groups
-            documents transfer internal.transfer ipfs internal.ipfs net.torrent.TorrentSource internal.torrent.client
+            documents internal.documents.commits spaces transfer internal.transfer ipfs internal.ipfs net.torrent.TorrentSource internal.torrent.client
             webrtc internal.webrtc
             """),
     SERVICES("http rpc sockets internal.services", "tools.jackson.core", "javax.net", "com.sun.net.httpserver"),

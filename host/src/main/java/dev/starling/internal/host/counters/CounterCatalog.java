@@ -398,6 +398,11 @@ public final class CounterCatalog {
                             "events",
                             "Document messages that were malformed or unreadable, synchronizations that failed"
                                     + " (not-compared), dropped waiting updates, and expired rooms of guests (forsaken)"),
+                    counter(
+                            "host.spaces-EVENT",
+                            "spaces.events",
+                            "events",
+                            "Acts, commits and messages of spaces that were malformed or unauthorized (dropped)"),
                     counter("host.rooms-EVENT", "rooms.events", "events", "Browser clients that left or were refused"),
                     counter(
                             "host.transfer-EVENT",

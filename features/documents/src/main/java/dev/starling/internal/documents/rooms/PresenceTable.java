@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,14 @@ final class PresenceTable {
                                 ? update.clock() >= known.clock
                                 : update.clock() > known.clock;
                 };
+    }
+
+    /** Returns the remote peer that has reported a present client. */
+    Optional<PeerId> peerOf(long client) {
+        Presence presence = all.get(client);
+        return presence != null && presence.json != null && presence.source instanceof PresenceSource.Member member
+                ? Optional.of(member.peer)
+                : Optional.empty();
     }
 
     /** Removes all clients of a source that has gone. */

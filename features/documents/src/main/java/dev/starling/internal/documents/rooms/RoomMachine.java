@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -108,6 +109,11 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             shown.put(state.client(), Objects.requireNonNull(state.json()));
         }
         return shown;
+    }
+
+    /** Returns the remote peer that has reported a present client. */
+    public Optional<PeerId> peerOf(long client) {
+        return presences.peerOf(client);
     }
 
     /** Returns the peers that have a client with an ephemeral update, to which a direct stream is worthwhile. */

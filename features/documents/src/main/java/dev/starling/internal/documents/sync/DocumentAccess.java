@@ -3,9 +3,12 @@ package dev.starling.internal.documents.sync;
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.SharedArray;
+import dev.starling.document.SharedMap;
+import dev.starling.document.SharedType;
 import java.lang.reflect.Constructor;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +125,18 @@ public interface DocumentAccess {
 
     /** Runs all later changes through a guard, which must run each task at once on the calling thread. Tasks can be nested. */
     void guardEdits(Document document, Consumer<Runnable> guard);
+
+    /** Makes later local edits use another client id. No transaction may be open. */
+    void useClient(Document document, long client);
+
+    /** Returns the only source of remote updates for an empty document, with the updates that it starts with. */
+    AuthoredUpdates replay(Document document, List<AuthoredUpdates.Update> history);
+
+    /** Returns the client that has set the present value of a key, or empty if there is none. */
+    OptionalLong clientOf(SharedMap map, String key);
+
+    /** Returns the client that has inserted an element of a list or a character of a text, or empty if there is no such index. */
+    OptionalLong clientOf(SharedType list, long index);
 
     /** Makes a replica take an unused id from the supplier whenever another one has written under its id. */
     void redrawClientIdFrom(Document document, LongSupplier ids);

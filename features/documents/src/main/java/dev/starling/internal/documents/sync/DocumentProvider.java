@@ -15,6 +15,14 @@ public interface DocumentProvider {
     /** Called after a transaction has held back an update, in format 1, whose dependencies are missing. */
     default void held(byte[] update, @Nullable Object origin) {}
 
+    /**
+     * Called before a local transaction that has changed something ends. An exception reverts it.
+     *
+     * @param addedBytes the memory that its insertions need
+     * @param foreign whether it has applied an update of another client
+     */
+    default void approve(long addedBytes, boolean foreign) {}
+
     /** Returns the memory use in bytes beyond which a transaction with this origin is refused if it makes the document grow. */
     long memoryBytesMax(@Nullable Object origin);
 }

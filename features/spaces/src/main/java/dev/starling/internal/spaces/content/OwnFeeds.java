@@ -1,0 +1,155 @@
+package dev.starling.internal.spaces.content;
+
+import dev.starling.core.Bytes;
+import dev.starling.internal.spaces.acts.Grant;
+import dev.starling.internal.spaces.acts.Position;
+import dev.starling.internal.spaces.acts.Roster;
+import dev.starling.internal.spaces.acts.Wire;
+import dev.starling.internal.spaces.feeds.Feed;
+import dev.starling.internal.spaces.feeds.FeedHeader;
+import dev.starling.internal.spaces.feeds.Segment;
+import dev.starling.internal.spaces.keys.Seal;
+import dev.starling.internal.spaces.sync.Replica;
+import dev.starling.internal.spaces.sync.Signal;
+import dev.starling.spaces.Role;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Writes this device's commits and signals. Commits are signed only by {@link #flush}, so a burst of them costs one signature. */
+public final class OwnFeeds {
+    /** The limit for the memory that one transaction adds to a document. Its commit is no larger, apart from its deletions. */
+    public static final int TRANSACTION_BYTES_MAX = 4 << 20;
+
+    /** One feed of this run. */
+    public final class Writer {
+        private final FeedHeader header;
+        private final Bytes id;
+        private Position signed;
+        private List<Bytes> unsigned = new ArrayList<>();
+        private long unsignedBytes;
+        private Bytes key = Bytes.EMPTY;
+        private @Nullable Seal seal;
+
+        private Writer(FeedHeader header) {
+            this.header = header;
+            id = header.id();
+            signed = new Position(0, id);
+        }
+
+        public long client() {
+            return Feed.clientOf(id);
+        }
+
+        /** Returns whether other replicas will take further commits of this feed for valid. */
+        public boolean isValid() {
+            Roster roster = replica.roster();
+            return roster.seat(header.seat()).isPresent()
+                    && roster.isLive(Grant.Kind.WRITE.of(header.write()))
+                    && replica.feeds().find(id).filter(Feed::isForked).isEmpty();
+        }
+
+        /** Adds a commit. If this device has lost its seat since {@link #prepare}, the commit will count as withdrawn. */
+        public void append(Change change) {
+            prepare();
+            Bytes prefix = Bytes.of(Change.SAME_KEY);
+            if (seal == null) {
+                seal = new Seal(replica.keyring().key(key).orElseThrow(), id);
+                prefix = Bytes.concat(Bytes.of(Change.OTHER_KEY), key);
+            }
+            Bytes commit = seal.seal(signed.length() + unsigned.size(), prefix, change.encode(), replica.random());
+            long bytes = Segment.weightOf(List.of(commit));
+            if (unsignedBytes + bytes > Segment.JOINED_BYTES) {
+                sign();
+            }
+            unsigned.add(commit);
+            unsignedBytes += bytes;
+        }
+
+        /** Makes sure that there is a key to write with. */
+        public void prepare() {
+            Bytes current = mayRead() ? replica.keyForWriting() : key;
+            if (!current.equals(key)) {
+                key = current;
+                seal = null;
+            }
+        }
+
+        private void sign() {
+            if (!unsigned.isEmpty()) {
+                Segment segment = Segment.signed(replica.identity(), header, signed, unsigned);
+                replica.addOwn(segment);
+                signed = segment.endPosition();
+                unsigned = new ArrayList<>();
+                unsignedBytes = 0;
+            }
+        }
+    }
+
+    private final Replica replica;
+    private final Map<Bytes, Writer> writers = new LinkedHashMap<>();
+    private @Nullable Writer current;
+
+    public OwnFeeds(Replica replica) {
+        this.replica = replica;
+    }
+
+    /** Returns the feed for the next transaction, or empty if this device may not write. */
+    public Optional<Writer> current() {
+        if (current == null || !current.isValid()) {
+            current = replica.seat()
+                    .flatMap(seat -> replica.roster().grantsOf(seat.person(), Grant.Kind.WRITE).stream()
+                            .findFirst()
+                            .map(write -> new Writer(new FeedHeader(seat.id(), write.act(), randomId()))))
+                    .orElse(null);
+            if (current != null) {
+                writers.put(current.id, current);
+            }
+        }
+        return Optional.ofNullable(current);
+    }
+
+    /** Makes the next transaction start a new feed, and so a new client id. */
+    public void restart() {
+        current = null;
+    }
+
+    boolean isOwn(Feed feed) {
+        return writers.containsKey(feed.id());
+    }
+
+    /** Passes all commits to the replica. */
+    public void flush() {
+        writers.values().forEach(Writer::sign);
+    }
+
+    /** Sends a signal if this device may read, and returns false if it is too long. */
+    public boolean signal(Change change) {
+        if (!mayRead() || replica.keyring().isEmpty()) {
+            return true;
+        }
+        Bytes key = replica.keyForWriting();
+        Bytes series = randomId();
+        Bytes sealed = new Seal(replica.keyring().key(key).orElseThrow(), series)
+                .seal(0, Bytes.EMPTY, change.encode(), replica.random());
+        Signal signal =
+                Signal.signed(replica.identity(), replica.seat().orElseThrow().id(), key, series, sealed);
+        if (signal.fits()) {
+            replica.flood(signal, null);
+        }
+        return signal.fits();
+    }
+
+    private boolean mayRead() {
+        return replica.seat().filter(seat -> seat.role().includes(Role.READER)).isPresent();
+    }
+
+    private Bytes randomId() {
+        byte[] id = new byte[Wire.ID_BYTES];
+        replica.random().nextBytes(id);
+        return Bytes.wrap(id);
+    }
+}

@@ -1,0 +1,123 @@
+package dev.starling.internal.spaces.sync;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.internal.core.retry.Backoff;
+import dev.starling.internal.core.util.Nanos;
+import dev.starling.internal.spaces.acts.Roster;
+import dev.starling.spaces.Role;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * Chooses the members to call. In a small space, those are all. In a large one, they are the keepers, the next two devices that respond on the
+ * ring of public keys, which connects all that are online, and one at a random place, which keeps the paths short.
+ */
+public final class Neighbours {
+    private static final int SMALL_SPACE = 8;
+    private static final int SUCCESSORS = 2;
+    private static final int CALLS_MAX = 8;
+
+    /** The pause after many failures grows by this much for each member, which bounds the traffic of a device that is alone. */
+    private static final long PAUSE_PER_MEMBER_NS = 180 * Nanos.SECOND;
+
+    private static final class Attempts {
+        int failures;
+        long nextNs;
+    }
+
+    private final Bytes own;
+    private final RandomGenerator random;
+    private final int shortcut;
+    private final Map<Bytes, Attempts> attempts = new HashMap<>();
+    private final Set<Bytes> calling = new HashSet<>();
+    private long deadlineNs = Env.NEVER;
+    private int members;
+
+    public Neighbours(Bytes own, RandomGenerator random) {
+        this.own = own;
+        this.random = random;
+        shortcut = random.nextInt(Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the devices to call now. The caller reports each result to {@link #onEnded}.
+     *
+     * @param linked the devices with which a session is established
+     */
+    public List<Bytes> due(Roster roster, Set<Bytes> linked, long nowNs) {
+        List<Bytes> ring = roster.seats().stream()
+                .map(Roster.Seat::device)
+                .filter(device -> !device.equals(own))
+                .distinct()
+                .sorted()
+                .toList();
+        members = ring.size();
+        attempts.keySet().retainAll(new HashSet<>(ring));
+        Set<Bytes> wanted = new LinkedHashSet<>();
+        roster.seats().stream()
+                .filter(seat -> seat.role() == Role.KEEPER && !seat.device().equals(own))
+                .forEach(seat -> wanted.add(seat.device()));
+        int first =
+                (int) ring.stream().filter(device -> device.compareTo(own) < 0).count();
+        walk(ring, first, ring.size() < SMALL_SPACE ? ring.size() : SUCCESSORS, linked, wanted);
+        walk(ring, shortcut % Math.max(1, ring.size()), 1, linked, wanted);
+
+        List<Bytes> due = new ArrayList<>();
+        deadlineNs = Env.NEVER;
+        for (Bytes device : wanted) {
+            Attempts state = attempts.computeIfAbsent(device, any -> new Attempts());
+            if (linked.contains(device) || calling.contains(device)) {
+                continue;
+            }
+            if (state.nextNs > nowNs) {
+                deadlineNs = Math.min(deadlineNs, state.nextNs);
+            } else if (calling.stream().filter(other -> !linked.contains(other)).count() < CALLS_MAX) {
+                calling.add(device);
+                due.add(device);
+            }
+        }
+        return due;
+    }
+
+    /** Wants the devices from a place on the ring onwards, until enough of them are linked or have not failed yet. */
+    private void walk(List<Bytes> ring, int first, int count, Set<Bytes> linked, Set<Bytes> wanted) {
+        int missing = count;
+        for (int i = 0; i < ring.size() && missing > 0; i++) {
+            Bytes device = ring.get((first + i) % ring.size());
+            wanted.add(device);
+            Attempts state = attempts.get(device);
+            if (linked.contains(device) || state == null || state.failures == 0) {
+                missing--;
+            }
+        }
+    }
+
+    /** Returns when {@link #due} has another result even if nothing else changes. */
+    public long deadlineNs() {
+        return deadlineNs;
+    }
+
+    /** @param synced whether the session has got as far as exchanging everything */
+    public void onEnded(Bytes device, boolean synced, long nowNs) {
+        calling.remove(device);
+        Attempts state = attempts.computeIfAbsent(device, any -> new Attempts());
+        state.failures = synced ? 1 : state.failures + 1;
+        Backoff backoff = Backoff.exponential(Nanos.SECOND, Math.max(1, members) * PAUSE_PER_MEMBER_NS);
+        state.nextNs = nowNs + backoff.jitteredDelayNs(state.failures, random);
+    }
+
+    /** Ends all pauses, because this device has regained its network or a user waits. */
+    public void hurry() {
+        attempts.values().forEach(state -> {
+            state.nextNs = 0;
+            state.failures = Math.min(state.failures, 1);
+        });
+    }
+}

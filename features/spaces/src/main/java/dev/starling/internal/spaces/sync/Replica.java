@@ -1,0 +1,498 @@
+package dev.starling.internal.spaces.sync;
+
+import dev.starling.core.Bytes;
+import dev.starling.identity.Identity;
+import dev.starling.internal.core.util.BoundedMap;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.spaces.acts.Act;
+import dev.starling.internal.spaces.acts.ActLog;
+import dev.starling.internal.spaces.acts.Body;
+import dev.starling.internal.spaces.acts.Entry;
+import dev.starling.internal.spaces.acts.Grant;
+import dev.starling.internal.spaces.acts.Position;
+import dev.starling.internal.spaces.acts.Roster;
+import dev.starling.internal.spaces.acts.Wire;
+import dev.starling.internal.spaces.feeds.Branch;
+import dev.starling.internal.spaces.feeds.Feed;
+import dev.starling.internal.spaces.feeds.Feeds;
+import dev.starling.internal.spaces.feeds.Segment;
+import dev.starling.internal.spaces.keys.Keyring;
+import dev.starling.spaces.Role;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One device's copy of a space: its acts and feeds, and its sessions with other replicas. It performs no I/O and reads no clock. After each
+ * call, its driver stores {@link #takeUnsaved} and polls the sessions. This class is not thread-safe.
+ */
+public final class Replica {
+    /** Thrown if an item does not fit into the replica's quota. */
+    static final class Full extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private static final int ACT_RECORD = 0;
+    private static final int SEGMENT_RECORD = 1;
+
+    /** An act takes about this multiple of its encoded size, when it is decoded and indexed. */
+    private static final int ACT_WEIGHT = 5;
+
+    /** Acts may exceed the quota by this factor, so that a full space can still remove the member that has filled it. */
+    private static final int ACT_HEADROOM = 2;
+
+    private final Identity identity;
+    private final RandomGenerator random;
+    private final long bytesMax;
+    private final boolean hasDisk;
+
+    private final ActLog log;
+    private final Feeds feeds;
+    private final Keyring keyring;
+    private Roster roster;
+    private final NavigableMap<Bytes, Position> items = new TreeMap<>();
+    private final Set<Session> sessions = new LinkedHashSet<>();
+    private final Set<Feed> grown = new LinkedHashSet<>();
+    private final Map<Bytes, Boolean> seenSignals = BoundedMap.fifo(4096);
+    private final List<Signal> signals = new ArrayList<>();
+    private @Nullable Act join;
+    /** The member list for which {@link #writingKey} is current and shared. */
+    private @Nullable Roster keyedRoster;
+
+    private Bytes writingKey = Bytes.EMPTY;
+
+    private List<Bytes> unsaved = new ArrayList<>();
+    private long version;
+    private long durableVersion;
+    private long mark = 1;
+    private long markOfOwnChanges;
+    private long bytes;
+    private long dropped;
+
+    /** @param bytesMax the approximate memory up to which the replica takes commits */
+    public Replica(Bytes space, Identity identity, RandomGenerator random, long bytesMax, boolean hasDisk) {
+        this.identity = identity;
+        this.random = random;
+        this.bytesMax = bytesMax;
+        this.hasDisk = hasDisk;
+        log = new ActLog(space);
+        feeds = new Feeds(log);
+        keyring = new Keyring(log, identity);
+        roster = new Roster(log);
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    public RandomGenerator random() {
+        return random;
+    }
+
+    public ActLog log() {
+        return log;
+    }
+
+    public Feeds feeds() {
+        return feeds;
+    }
+
+    public Keyring keyring() {
+        return keyring;
+    }
+
+    /** Returns the member list, which is a new object after each new act. */
+    public Roster roster() {
+        return roster;
+    }
+
+    /** Returns this device's seat, or empty if it is not a member. */
+    public Optional<Roster.Seat> seat() {
+        return roster.seatOf(identity.publicKey());
+    }
+
+    public boolean isMember(Bytes device) {
+        return roster.seatOf(device).isPresent();
+    }
+
+    /** Returns how many more bytes of commits fit. */
+    public long freeBytes() {
+        return bytesMax - bytes;
+    }
+
+    /** Returns the number of malformed or unauthorized items and messages so far. */
+    public long dropped() {
+        return dropped;
+    }
+
+    public void countDropped() {
+        dropped++;
+    }
+
+    /** Returns the feeds that have grown since the last call. */
+    public List<Feed> takeGrown() {
+        List<Feed> all = List.copyOf(grown);
+        grown.clear();
+        return all;
+    }
+
+    // ---- sessions
+
+    /** Starts a session with the device that has this public key. */
+    public Session open(Bytes device, boolean calling) {
+        Session session = new Session(this, device, calling);
+        sessions.add(session);
+        session.endUnlessMember();
+        return session;
+    }
+
+    public Set<Session> sessions() {
+        return Collections.unmodifiableSet(sessions);
+    }
+
+    void forget(Session session) {
+        sessions.remove(session);
+    }
+
+    NavigableMap<Bytes, Position> items() {
+        return items;
+    }
+
+    /** Returns a number that each neighbour confirms once it has all that this replica has now. Each own change raises it. */
+    public long mark() {
+        return mark;
+    }
+
+    /** Returns the mark that covers all that this device has written in this run. */
+    public long markOfOwnChanges() {
+        return markOfOwnChanges;
+    }
+
+    /** Raises the {@link #mark}, and returns it. */
+    public long raiseMark() {
+        return ++mark;
+    }
+
+    /** Makes the sessions that this replica calls ask for a seat. */
+    public void join(Bytes invitation, Identity invitationKey) {
+        int attempt = (int) roster.all(Body.Join.class).stream()
+                .filter(entry -> entry.device().equals(identity.publicKey()))
+                .count();
+        join = Act.join(identity, invitation, invitationKey, attempt);
+    }
+
+    public boolean isJoining() {
+        return join != null && log.find(join.id()).isEmpty();
+    }
+
+    List<Bytes> introduction() {
+        List<Bytes> acts = new ArrayList<>(Admission.introduction(log));
+        if (join != null && isJoining()) {
+            acts.add(join.encoded());
+        }
+        return acts;
+    }
+
+    List<Bytes> proofOfRemoval(Bytes device) {
+        return Admission.proofOfRemoval(log, roster, device);
+    }
+
+    /** Takes the acts of a caller if that is a member with them, and otherwise changes nothing. */
+    Optional<Refusal> admit(Bytes device, List<Bytes> acts, long epochMs) {
+        int known = log.entries().size();
+        Optional<Refusal> refusal = Optional.of(Refusal.FULL);
+        try {
+            refusal = addActs(acts, /* verified= */ false, /* lenient= */ false)
+                    ? Admission.check(log, known, device, epochMs)
+                    : Optional.of(Refusal.UNKNOWN);
+        } finally {
+            if (refusal.isPresent()) {
+                log.truncate(known);
+            }
+        }
+        if (refusal.isEmpty()) {
+            List<Entry> added =
+                    List.copyOf(log.entries().subList(known, log.entries().size()));
+            onActs(known, null);
+            added.stream()
+                    .filter(entry ->
+                            entry.body() instanceof Body.Join && entry.device().equals(device))
+                    .forEach(this::witness);
+            shareKeys();
+        }
+        return refusal;
+    }
+
+    void receive(List<Bytes> acts, Session source) {
+        int known = log.entries().size();
+        try {
+            addActs(acts, /* verified= */ false, /* lenient= */ true);
+        } finally {
+            onActs(known, source);
+        }
+    }
+
+    /** Returns whether all acts were valid. Unless it is lenient, it stops at the first that is not. */
+    private boolean addActs(List<Bytes> acts, boolean verified, boolean lenient) {
+        long droppedBefore = dropped;
+        long added = 0;
+        for (int i = 0; i < acts.size() && (lenient || dropped == droppedBefore); i++) {
+            try {
+                Act act = Act.decode(acts.get(i));
+                if (log.find(act.id()).isEmpty()) {
+                    added += (long) ACT_WEIGHT * act.encoded().length();
+                    // Only an administrator can end a flood of acts, so its revocations always fit.
+                    boolean ends =
+                            act.body() instanceof Body.Revoke && act.admin().isPresent();
+                    if (!verified && !ends && (bytes + added) / ACT_HEADROOM > bytesMax) {
+                        throw new Full();
+                    }
+                    log.add(act, verified);
+                }
+            } catch (IllegalArgumentException unauthorized) {
+                dropped++;
+            }
+        }
+        return dropped == droppedBefore;
+    }
+
+    /** Stores, forwards and applies the log's entries from an index onwards. */
+    private void onActs(int first, @Nullable Session source) {
+        List<Entry> added = log.entries().subList(first, log.entries().size());
+        if (added.isEmpty()) {
+            return;
+        }
+        for (Entry entry : added) {
+            items.put(entry.id(), new Position(0, entry.id()));
+            bytes += (long) ACT_WEIGHT * entry.act().encoded().length();
+            save(recordOf(entry));
+            for (Session session : sessions) {
+                if (session != source) {
+                    session.outbox.offer(entry);
+                }
+            }
+        }
+        roster = new Roster(log);
+        keyring.update();
+        sessions.forEach(Session::endUnlessMember);
+    }
+
+    void receive(Segment segment, Session source) {
+        try {
+            add(segment, /* verified= */ false, source);
+        } catch (IllegalArgumentException unauthorized) {
+            dropped++;
+        }
+    }
+
+    private void add(Segment segment, boolean verified, @Nullable Session source) {
+        Feeds.Growth growth = feeds.add(segment, verified, more -> {
+                    if (!verified && more > freeBytes()) {
+                        throw new Full();
+                    }
+                    bytes += more;
+                })
+                .orElse(null);
+        if (growth != null) {
+            Feed feed = growth.feed();
+            items.put(feed.id(), feed.summary());
+            grown.add(feed);
+            save(recordOf(growth.added()));
+            sessions.forEach(
+                    session -> session.outbox.offer(feed, growth.added().start()));
+        }
+        if (source != null) {
+            feeds.find(segment.header().id()).ifPresent(feed -> source.outbox.onReceived(feed, segment.end()));
+        }
+    }
+
+    /** Forwards a person's signal, and keeps it for {@link #takeSignals}, unless it has been here before. */
+    void receive(Signal signal, Session source) {
+        if (seenSignals.containsKey(signal.series())) {
+            return;
+        }
+        if (roster.seat(signal.seat())
+                .filter(author -> author.role() != Role.KEEPER && signal.isSignedBy(author.device()))
+                .isEmpty()) {
+            dropped++;
+            return;
+        }
+        signals.add(signal);
+        flood(signal, source);
+    }
+
+    /** Sends a signal to all neighbours but its source. */
+    public void flood(Signal signal, @Nullable Session source) {
+        seenSignals.put(signal.series(), true);
+        sessions.stream().filter(session -> session != source).forEach(session -> session.offer(signal));
+    }
+
+    /** Returns the signals that have arrived since the last call. */
+    public List<Signal> takeSignals() {
+        List<Signal> all = List.copyOf(signals);
+        signals.clear();
+        return all;
+    }
+
+    // ---- this device's own changes
+
+    /** Adds acts that this device has made. They are stored together. */
+    public void addOwn(List<Act> acts) {
+        int known = log.entries().size();
+        acts.forEach(act -> log.add(act, /* verified= */ true));
+        onActs(known, null);
+        markOfOwnChanges = raiseMark();
+    }
+
+    /** Signs and adds an act of this device, which must be a member. An administrator uses its grant for all that affects other persons. */
+    public Act author(Body body) {
+        Roster.Seat own = seat().orElseThrow();
+        boolean routine = body instanceof Body.Witness
+                || body instanceof Body.NewKey
+                || body instanceof Body.ShareKey
+                || (body instanceof Body.Invite invite && invite.role().isEmpty());
+        Optional<Bytes> admin = roster.grantsOf(own.person(), Grant.Kind.ADMIN).stream()
+                .filter(grant -> !routine)
+                .map(Grant::act)
+                .findFirst();
+        Act act = Act.signed(identity, Optional.of(own.id()), admin, body);
+        addOwn(List.of(act));
+        return act;
+    }
+
+    /** Adds a segment that this device has signed. */
+    public void addOwn(Segment segment) {
+        add(segment, /* verified= */ true, null);
+        markOfOwnChanges = raiseMark();
+    }
+
+    /** Returns the id of a current key that every person's device can get, after making what is missing for that. */
+    public Bytes keyForWriting() {
+        if (keyedRoster != roster) {
+            keyring.missingAct(roster, random).ifPresent(this::author);
+            writingKey = keyring.current(roster).orElseThrow();
+            keyedRoster = roster;
+        }
+        return writingKey;
+    }
+
+    /** Does what any member owes the others after new acts: it passes keys on, and witnesses its own guests. */
+    public void maintain() {
+        Optional<Bytes> own = seat().map(Roster.Seat::id);
+        for (Entry entry : roster.all(Body.Join.class)) {
+            if (own.isPresent()
+                    && log.get(((Body.Join) entry.body()).invitation())
+                            .act()
+                            .seat()
+                            .equals(own)) {
+                witness(entry);
+            }
+        }
+        shareKeys();
+    }
+
+    private void shareKeys() {
+        if (!keyring.isEmpty()
+                && seat().filter(own -> own.role() != Role.KEEPER).isPresent()) {
+            keyForWriting();
+        }
+    }
+
+    private void witness(Entry guest) {
+        Body.Witness body = new Body.Witness(guest.id());
+        Optional<Bytes> own = seat().map(Roster.Seat::id);
+        if (own.isPresent()
+                && !roster.isVoid(guest)
+                && log.find(Act.idOf(own, Optional.empty(), body)).isEmpty()) {
+            author(body);
+        }
+    }
+
+    // ---- storage
+
+    private void save(Bytes record) {
+        unsaved.add(record);
+        version++;
+    }
+
+    /** Returns the records that the driver must append to its journal, all or none, to store {@link #version}. */
+    public List<Bytes> takeUnsaved() {
+        List<Bytes> records = unsaved;
+        unsaved = new ArrayList<>();
+        return records;
+    }
+
+    /** Returns a number that grows with each record. */
+    public long version() {
+        return version;
+    }
+
+    public void onDurable(long stored) {
+        durableVersion = Math.max(durableVersion, stored);
+    }
+
+    /** Returns whether a version is on the disk, if there is one. */
+    public boolean isDurable(long wanted) {
+        return !hasDisk || wanted <= durableVersion;
+    }
+
+    boolean hasDisk() {
+        return hasDisk;
+    }
+
+    /** Returns records that can replace all earlier ones. */
+    public List<Bytes> snapshot() {
+        List<Bytes> records = new ArrayList<>();
+        log.entries().forEach(entry -> records.add(recordOf(entry)));
+        for (Feed feed : feeds.all()) {
+            for (Branch branch : feed.branches()) {
+                for (int from = 0; from < branch.length(); ) {
+                    Segment segment = branch.segmentFrom(from);
+                    records.add(recordOf(segment));
+                    from = segment.end();
+                }
+            }
+        }
+        return records;
+    }
+
+    /** Adds stored records. One that depends on a lost record is dropped, and other replicas supply both again. */
+    public void restore(List<Bytes> records) {
+        int known = log.entries().size();
+        int waiting = unsaved.size();
+        for (Bytes record : records) {
+            Bytes content = record.slice(1, record.length());
+            if (record.at(0) == ACT_RECORD) {
+                addActs(List.of(content), /* verified= */ true, /* lenient= */ true);
+                continue;
+            }
+            try {
+                Wire.require(record.at(0) == SEGMENT_RECORD, "a record is of an unknown kind");
+                add(Segment.read(new ByteReader(content.backingArray())), /* verified= */ true, null);
+            } catch (IllegalArgumentException orphan) {
+                dropped++;
+            }
+        }
+        onActs(known, null);
+        unsaved.subList(waiting, unsaved.size()).clear();
+    }
+
+    private static Bytes recordOf(Entry entry) {
+        return Bytes.concat(Bytes.of((byte) ACT_RECORD), entry.act().encoded());
+    }
+
+    private static Bytes recordOf(Segment segment) {
+        return Wire.encode(out -> {
+            out.u8(SEGMENT_RECORD);
+            segment.write(out);
+        });
+    }
+}

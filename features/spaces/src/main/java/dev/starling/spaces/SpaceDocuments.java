@@ -1,0 +1,196 @@
+package dev.starling.spaces;
+
+import dev.starling.core.Bytes;
+import dev.starling.documents.OpenDocument;
+import dev.starling.internal.documents.commits.CommitDocuments;
+import dev.starling.internal.documents.sync.CommitLog;
+import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.spaces.content.Change;
+import dev.starling.internal.spaces.content.Contents;
+import dev.starling.internal.spaces.content.OwnFeeds;
+import dev.starling.internal.spaces.sync.Signal;
+import dev.starling.peer.PeerException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The open documents of a space. Its methods take the space's lock themselves, and call documents without it. */
+final class SpaceDocuments {
+    private final SpaceDriver driver;
+    private final CommitDocuments.Opener opener;
+    private final Map<String, Log> open = new TreeMap<>();
+
+    SpaceDocuments(SpaceDriver driver, CommitDocuments.Opener opener) {
+        this.driver = driver;
+        this.opener = opener;
+    }
+
+    OpenDocument open(String name) {
+        CommitDocuments.Control control = driver.read(() -> {
+            driver.requireOpen();
+            Log log = open.computeIfAbsent(name, Log::new);
+            log.references++;
+            return log.control;
+        });
+        control.refresh();
+        return control.document();
+    }
+
+    /** Passes new commits and signals to the open documents. */
+    void refresh() {
+        List<Runnable> work = new ArrayList<>();
+        driver.read(() -> {
+            for (String name : driver.contents.takeChanged()) {
+                Optional.ofNullable(open.get(name)).ifPresent(log -> work.add(log.control::refresh));
+            }
+            for (Signal signal : driver.replica.takeSignals()) {
+                Bytes device = driver.replica.log().get(signal.seat()).device();
+                driver.contents
+                        .open(signal)
+                        .ifPresent(change -> Optional.ofNullable(open.get(change.document()))
+                                .ifPresent(log -> work.add(
+                                        () -> log.control.onPresence(SpaceDriver.peerOf(device), change.content()))));
+            }
+            return work;
+        });
+        work.forEach(this::runReporting);
+    }
+
+    /** Like {@link #refresh}, but also waits for other threads that are in the middle of one. */
+    void refreshAll() {
+        controls().forEach(control -> runReporting(control::refresh));
+    }
+
+    private void runReporting(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException fromObserver) {
+            InternalHost.of(driver.host()).handlerFailed("an observer of a space's document", fromObserver);
+        }
+    }
+
+    void stop() {
+        controls().forEach(CommitDocuments.Control::stop);
+    }
+
+    private List<CommitDocuments.Control> controls() {
+        return driver.read(() -> open.values().stream().map(log -> log.control).toList());
+    }
+
+    private final class Log implements CommitLog {
+        private final String name;
+        private final Contents.Cursor cursor;
+        final CommitDocuments.Control control;
+        int references;
+        /** The feed of the client id that the document uses now. */
+        private OwnFeeds.@Nullable Writer writer;
+
+        Log(String name) {
+            this.name = name;
+            cursor = driver.contents.open(name);
+            control = opener.open(name, this, problem -> driver.report("has a problem: " + problem));
+        }
+
+        @Override
+        public Batch readNew() {
+            return driver.read(() -> {
+                driver.flush();
+                return cursor.readNew();
+            });
+        }
+
+        @Override
+        public Batch readAll() {
+            return driver.read(() -> {
+                driver.flush();
+                return cursor.readAll();
+            });
+        }
+
+        @Override
+        public long client() {
+            return driver.read(() -> {
+                writer = driver.own.current().orElse(null);
+                return writer == null ? 0 : writer.client();
+            });
+        }
+
+        @Override
+        public void approve(long addedBytes) {
+            if (addedBytes > OwnFeeds.TRANSACTION_BYTES_MAX) {
+                throw new PeerException(
+                        PeerException.Code.TOO_LARGE,
+                        "one edit of a space may add " + OwnFeeds.TRANSACTION_BYTES_MAX + " bytes to a document, not "
+                                + addedBytes + "; split it into several edits");
+            }
+            driver.read(() -> {
+                driver.requireOpen();
+                if (writer == null || !writer.isValid()) {
+                    throw new IllegalStateException("this device cannot edit \"" + name + "\", because "
+                            + driver.replica
+                                    .seat()
+                                    .map(seat -> "its role is " + seat.role() + "; ask an administrator")
+                                    .orElse("it is not a member; ask for a new invitation"));
+                }
+                if (addedBytes > driver.replica.freeBytes()) {
+                    throw new PeerException(
+                            PeerException.Code.TOO_LARGE,
+                            "the space has no room for an edit of " + addedBytes
+                                    + " bytes on this device; give the JVM a larger heap (-Xmx)");
+                }
+                writer.prepare();
+                return true;
+            });
+        }
+
+        @Override
+        public void commit(byte[] update) {
+            driver.change(() -> Objects.requireNonNull(writer).append(new Change(name, Bytes.wrap(update))));
+        }
+
+        @Override
+        public void onDropped() {
+            driver.later(driver.replica::countDropped);
+        }
+
+        @Override
+        public void signal(Bytes presence) {
+            driver.change(() -> {
+                if (!driver.hasEnded() && !driver.own.signal(new Change(name, presence))) {
+                    driver.report(
+                            "has not sent a presence state of " + presence.length() + " bytes; keep it below 60 KiB");
+                }
+            });
+        }
+
+        @Override
+        public int peerCount() {
+            return driver.read(() -> driver.links.linked().size());
+        }
+
+        @Override
+        public boolean awaitPeers(Duration timeout) {
+            return driver.await(() -> !driver.links.linked().isEmpty(), timeout);
+        }
+
+        @Override
+        public boolean awaitSynced(Duration timeout) {
+            return driver.awaitSynced(timeout);
+        }
+
+        @Override
+        public boolean awaitStored(Duration timeout) {
+            return driver.awaitStored(timeout);
+        }
+
+        @Override
+        public boolean release() {
+            return driver.read(() -> references > 0 && --references == 0 && open.remove(name, this));
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package dev.starling.spaces;
+
+import java.util.List;
+
+/**
+ * Changes that this replica has shown and has now taken back, usually because their author had been removed or demoted before the remover saw
+ * them. They stay stored, and {@link Space#restoreChanges} makes them valid again.
+ *
+ * @param changes the number of transactions
+ * @param documents the documents that have been rebuilt; observers of their shared types must be added again
+ */
+public record Withdrawal(Author author, int changes, List<String> documents) {
+    /** Copies the list. */
+    public Withdrawal {
+        documents = List.copyOf(documents);
+    }
+}
