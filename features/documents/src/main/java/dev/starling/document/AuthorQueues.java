@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link AuthoredUpdates} with one queue for each client. A queue is either ready, or waits for one id. */
@@ -32,11 +33,11 @@ final class AuthorQueues implements AuthoredUpdates {
 
     @Override
     public boolean add(List<Update> updates) {
-        if (updates.stream().anyMatch(update -> update.withdrawn() || tombstones.isMissingFor(update))) {
-            return false;
-        }
-        updates.forEach(this::enqueue);
-        return true;
+        boolean someWithdrawn = updates.stream().anyMatch(Update::withdrawn);
+        updates.forEach(update -> enqueue(update.withdrawn() ? tombstones.ofLater(update) : update));
+        // An earlier update that builds on a withdrawn one still waits for it.
+        Stream<Update> affected = someWithdrawn ? queues.values().stream().flatMap(Deque::stream) : updates.stream();
+        return affected.noneMatch(update -> !update.withdrawn() && tombstones.isMissingFor(update));
     }
 
     private void enqueue(Update update) {

@@ -27,6 +27,9 @@ final class Tombstones {
     private final Map<Long, NavigableMap<Long, Item>> items = new HashMap<>();
     private final Set<Item> needed = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    /** For each client, the first clock of its withdrawn updates that are not in {@link #items}. */
+    private final Map<Long, Long> laterFrom = new HashMap<>();
+
     Tombstones(List<Update> history) {
         if (history.stream().noneMatch(Update::withdrawn)) {
             return;
@@ -80,7 +83,22 @@ final class Tombstones {
 
     /** Returns the replacement for one of the withdrawn updates with which this object was created. */
     Update of(Update withdrawn) {
-        List<Struct> row = Objects.requireNonNull(structs.get(withdrawn)).stream()
+        return replacement(withdrawn, Objects.requireNonNull(structs.remove(withdrawn)));
+    }
+
+    /** Returns the replacement for a withdrawn update that has arrived since, on which nothing builds so far. */
+    Update ofLater(Update withdrawn) {
+        Optional<DecodedUpdate> decoded = decode(withdrawn);
+        List<Struct> row = decoded.map(Tombstones::structsOf).orElse(List.of());
+        if (row.isEmpty() || !AuthorQueues.continues(decoded.orElseThrow(), withdrawn.client(), row.getFirst().clock)) {
+            return replacement(withdrawn, List.of());
+        }
+        laterFrom.merge(withdrawn.client(), row.getFirst().clock, Math::min);
+        return replacement(withdrawn, row);
+    }
+
+    private Update replacement(Update withdrawn, List<Struct> original) {
+        List<Struct> row = original.stream()
                 .map(struct -> struct instanceof Item item && needed.contains(item)
                         ? item.slice(0, new ItemContent.Deleted(item.length))
                         : new GcStruct(struct.client, struct.clock, struct.length))
@@ -92,11 +110,13 @@ final class Tombstones {
 
     /** Returns whether a further valid update has an origin that has not been kept as a deleted item. */
     boolean isMissingFor(Update valid) {
-        return !items.isEmpty()
+        return !(items.isEmpty() && laterFrom.isEmpty())
                 && decode(valid).map(Tombstones::structsOf).orElse(List.of()).stream()
-                        .flatMap(
-                                struct -> (struct instanceof Item item ? item.origins() : List.<StructId>of()).stream())
-                        .map(this::withdrawnAt)
-                        .anyMatch(origin -> origin != null && !needed.contains(origin));
+                        .anyMatch(struct -> struct instanceof Item item && item.origins().stream().anyMatch(this::isMissing));
+    }
+
+    private boolean isMissing(StructId origin) {
+        Item item = withdrawnAt(origin);
+        return item != null ? !needed.contains(item) : origin.clock() >= laterFrom.getOrDefault(origin.client().id, Long.MAX_VALUE);
     }
 }

@@ -68,6 +68,9 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
     /** The number of running edits and refreshes, which are nested. */
     private int depth;
 
+    /** Whether updates wait for memory. */
+    private boolean incomplete;
+
     private boolean loaded;
     private boolean stopped;
 
@@ -100,8 +103,10 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
             if (loaded && (rebuilds || !batch.updates().isEmpty())) {
                 changes.put(true);
             }
-            loaded = true;
-            applyQueued();
+            if (loaded && rebuilds) {
+                log.onRebuilt();
+            }
+            loaded = true; applyQueued();
             if (rebuilds) {
                 histories.forEach((list, history) -> history.replaceList(document.array(list)));
             }
@@ -136,9 +141,7 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
     private void applyQueued() {
         CRDT.useClient(document, log.client());
         depth++;
-        try {
-            updates.apply(log::onDropped);
-        } catch (DocumentFull full) {
+        try { incomplete = false; updates.apply(log::onDropped); } catch (DocumentFull full) { incomplete = true;
             problems.report(ProblemReporter.Kind.FULL);
         } finally {
             depth--;
@@ -155,6 +158,10 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
             if (foreign) {
                 throw new IllegalArgumentException("the document \"" + name + "\" belongs to a space, so it cannot"
                         + " take an update of another client; copy the content instead");
+            }
+            if (incomplete) {
+                // The document may lack own commits, whose clocks this edit would use again.
+                throw new DocumentFull(shared.documentsBytesMax());
             }
             log.approve(addedBytes);
         }

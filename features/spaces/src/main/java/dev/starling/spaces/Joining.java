@@ -24,7 +24,8 @@ final class Joining {
 
     // The space's lock guards these fields.
     private @Nullable Refusal refusal;
-    private boolean reached;
+    private boolean prepared;
+ private boolean reached;
     private boolean over;
 
     Joining(SpaceDriver driver, Link link) {
@@ -38,9 +39,7 @@ final class Joining {
         long startNs = driver.nowNs();
         Map<Bytes, List<Multiaddr>> contacts = contacts();
         long mark = driver.request(() -> {
-            if (replica.seat().isEmpty()) {
-                replica.join(link.invitation(), link.key());
-            }
+            
             contacts.forEach(driver.links::addContact);
             driver.links.hurry();
             return replica.raiseMark();
@@ -89,15 +88,23 @@ final class Joining {
 
     private void ask(Bytes device) {
         try {
-            while (driver.read(() -> !over && replica.seat().isEmpty())) {
-                tryOnce(device);
-                if (driver.await(() -> over, PAUSE) || driver.hasEnded()) {
-                    return;
+            do {
+                if (driver.request(this::needsSeat)) {
+                    tryOnce(device);
                 }
-            }
+            } while (!driver.await(() -> over, PAUSE) && !driver.hasEnded());
         } catch (PeerException closed) {
             // The peer has closed.
         }
+    }
+
+    /** A device may learn only now that it has lost its earlier seat. */
+    private boolean needsSeat() {
+        if (replica.seat().isEmpty() && !prepared) {
+            prepared = true;
+            replica.join(link.invitation(), link.key());
+        }
+        return replica.seat().isEmpty();
     }
 
     private void tryOnce(Bytes device) {

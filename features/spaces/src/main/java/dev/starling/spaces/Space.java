@@ -156,6 +156,14 @@ public final class Space implements Predicate<PeerId> {
         return inbox;
     }
 
+    /**
+     * Adds a listener for the name of each open document that has been rebuilt, because changes were withdrawn or restored. The shared types
+     * of such a document are new objects, so get them again and add their observers again. It runs on a handler thread.
+     */
+    public Subscription onRebuild(Consumer<? super String> listener) {
+        return driver.documents.onRebuild(listener);
+    }
+
     private void onWithdrawn(Withdrawal withdrawal) {
         if (withdrawalListeners.isEmpty()) {
             driver.report("has withdrawn " + withdrawal.changes() + " of the changes by "

@@ -10,6 +10,8 @@ import dev.starling.internal.spaces.content.Contents;
 import dev.starling.internal.spaces.content.OwnFeeds;
 import dev.starling.internal.spaces.sync.Signal;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.protocol.Inbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The open documents of a space. Its methods take the space's lock themselves, and call documents without it. */
@@ -24,6 +28,7 @@ final class SpaceDocuments {
     private final SpaceDriver driver;
     private final CommitDocuments.Opener opener;
     private final Map<String, Log> open = new TreeMap<>();
+ private final List<Inbox<String>> rebuildListeners = new CopyOnWriteArrayList<>();
 
     SpaceDocuments(SpaceDriver driver, CommitDocuments.Opener opener) {
         this.driver = driver;
@@ -74,7 +79,14 @@ final class SpaceDocuments {
         }
     }
 
+    Subscription onRebuild(Consumer<? super String> listener) {
+        Inbox<String> inbox = driver.host().inbox("rebuilt documents", listener, name -> 0, rebuildListeners::remove);
+        rebuildListeners.add(inbox);
+        return inbox;
+    }
+
     void stop() {
+        rebuildListeners.forEach(Inbox::close);
         controls().forEach(CommitDocuments.Control::stop);
     }
 
@@ -154,7 +166,11 @@ final class SpaceDocuments {
         }
 
         @Override
-        public void onDropped() {
+        public void onRebuilt() {
+            rebuildListeners.forEach(inbox -> inbox.put(name));
+        }
+
+        @Override public void onDropped() {
             driver.later(driver.replica::countDropped);
         }
 

@@ -392,12 +392,19 @@ final class SpaceDriver {
 
     // ---- the end
 
+    void requireRead() {
+        if (!isRead()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "the space " + shortId() + " cannot be read from the disk; check the disk");
+        }
+    }
+
     boolean hasEnded() {
         return ended;
     }
 
-    /** Returns whether the store is known to hold nothing that the replica lacks. */
-    boolean isExpendable() {
+    /** Returns whether the replica has all that its store holds. Otherwise it may not know who has been removed. */
+    boolean isRead() {
         return store == null || store.isRead();
     }
 

@@ -46,6 +46,7 @@ final class SpaceLinks {
     private final Map<Bytes, List<Multiaddr>> contacts = new HashMap<>();
     private final Set<Bytes> reportedFull = new HashSet<>();
     private long confirmedMark;
+ private boolean toldOfRemoval;
 
     SpaceLinks(SpaceDriver driver) {
         this.driver = driver;
@@ -83,7 +84,8 @@ final class SpaceLinks {
 
     /** Starts the calls that are due, and returns the time of the next. The caller does not hold the lock. */
     long call(long nowNs) {
-        if (driver.read(() -> replica.seat().isEmpty())) {
+        // A device that has left goes on calling until another replica knows that.
+ if (driver.read(() -> replica.seat().isEmpty() && toldOfRemoval)) {
             return Env.NEVER;
         }
         for (Bytes device : driver.read(() -> neighbours.due(replica.roster(), linked(), nowNs))) {
@@ -140,9 +142,18 @@ final class SpaceLinks {
 
     /** Runs a session until it ends, and returns it. The caller does not hold the lock. */
     Session run(Stream stream, Bytes device, boolean calling) {
+        try {
+            return runOn(stream, device, calling);
+        } finally {
+            stream.reset();
+        }
+    }
+
+    private Session runOn(Stream stream, Bytes device, boolean calling) {
         List<Stream> replaced = new ArrayList<>();
         Session session = driver.request(() -> {
-            Session opened = replica.open(device, calling);
+            driver.requireRead();
+ Session opened = replica.open(device, calling);
             streams.put(opened, stream);
             replaced.addAll(evictFor(opened));
             return opened;
@@ -157,9 +168,7 @@ final class SpaceLinks {
         } finally {
             driver.change(() -> {
                 session.close();
-                streams.remove(session);
-            });
-            stream.reset();
+                streams.remove(session); });
         }
         return session;
     }
@@ -210,6 +219,7 @@ final class SpaceLinks {
 
     private void noteProgress(Session session) {
         confirmedMark = Math.max(confirmedMark, session.confirmedMark());
+        toldOfRemoval = replica.seat().isEmpty() && (toldOfRemoval || session.refusal().equals(Optional.of(Refusal.REMOVED)));
         if (session.confirmedMark() > 0) {
             stored.put(session.device(), session.storedMark());
         }

@@ -209,9 +209,10 @@ public final class Spaces {
      * Deletes a space from this device, and blocks until that is durable. The other members keep it, and this device stays in their list
      * unless it has {@linkplain Space#remove(Member) left} and a replica has confirmed that.
      *
-     * @throws PeerException with {@code STORAGE} if the deletion cannot be written
+     * @throws PeerException with {@code STORAGE} if the space cannot be read, or the deletion cannot be written
      */
     public void delete(Space space) {
+ space.driver.requireRead();
         discard(space);
         Pending<Boolean> durable = host.pending();
         host.store().ifPresentOrElse(store -> store.whenDurable(durable::complete), () -> durable.complete(true));
@@ -233,7 +234,7 @@ public final class Spaces {
     }
 
     private void discardIfEmpty(Space space) {
-        if (isEmpty(space) && space.driver.isExpendable()) {
+        if (isEmpty(space) && space.driver.isRead()) {
             discard(space);
         }
     }

@@ -7,7 +7,7 @@ import java.util.List;
  * them. They stay stored, and {@link Space#restoreChanges} makes them valid again.
  *
  * @param changes the number of transactions
- * @param documents the documents that have been rebuilt; observers of their shared types must be added again
+ * @param documents the documents that the author's run has edited
  */
 public record Withdrawal(Author author, int changes, List<String> documents) {
     /** Copies the list. */

@@ -382,7 +382,52 @@ class SpacesTest {
     }
 
     @Test
-    void presence_names_the_member_that_has_signed_it() {
+    void a_member_that_leaves_while_offline_still_delivers_its_edits_and_gets_a_confirmation() {
+        Space joined = admit(bob, "Bob", WRITER);
+        bob.host.disconnect(ofMinutes(2));
+        world.run(ofMinutes(1));
+        add(joined, "goodbye");
+
+        Receipt left = joined.remove(joined.self().orElseThrow());
+
+        assertThat(left.awaitConfirmed(ofMinutes(5))).isTrue();
+        assertThat(family.members()).extracting(Member::name).containsExactly("Ann");
+        assertThat(items(family)).isEqualTo(List.of("goodbye"));
+    }
+
+    @Test
+    void changes_that_arrive_withdrawn_leave_a_document_alone_until_they_are_restored() {
+        Space joined = admit(bob, "Bob", WRITER);
+        joined.onWithdrawal(withdrawal -> {});
+        List<String> rebuilt = new ArrayList<>();
+        family.onRebuild(rebuilt::add);
+        add(family, "milk");
+        assertThat(family.awaitSynced(TIMEOUT)).isTrue();
+        bob.host.disconnect(ofMinutes(1));
+        add(joined, "tea");
+        family.setRole(member(family, "Bob"), READER);
+        world.run(ofMinutes(5));
+        assertThat(rebuilt).isEmpty();
+        assertThat(items(family)).isEqualTo(List.of("milk")).isEqualTo(items(joined));
+
+        assertThat(family.restoreChanges(bob.id()).awaitConfirmed(TIMEOUT)).isTrue();
+
+        assertThat(rebuilt).containsExactly("list");
+        assertThat(items(family)).isEqualTo(List.of("milk", "tea")).isEqualTo(items(joined));
+    }
+
+    @Test
+    void a_device_that_has_not_heard_of_its_removal_joins_again_with_a_new_link() {
+        admit(bob, "Bob", WRITER);
+        bob.host.crash();
+        family.remove(bob.id());
+        String link = family.invite("Robert", READER).link();
+        bob.start();
+
+        assertThat(bob.join(link).self().orElseThrow().name()).isEqualTo("Robert");
+    }
+
+    @Test void presence_names_the_member_that_has_signed_it() {
         Space joined = admit(bob, "Bob", READER);
         Presence seen = family.document("list").presence();
 

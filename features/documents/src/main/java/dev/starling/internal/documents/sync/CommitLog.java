@@ -31,6 +31,9 @@ public interface CommitLog {
     /** Adds a local transaction that has been approved. */
     void commit(byte[] update);
 
+    /** Reports that a new {@code Document} has replaced the one that the application has seen. */
+    void onRebuilt();
+
     /** Counts an update that was invalid. */
     void onDropped();
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param encoded the signature, followed by the signed content
  */
 public record Act(Bytes id, Optional<Bytes> seat, Optional<Bytes> admin, Body body, Bytes encoded) {
-    /** The limit for an encoded act. A revocation of that size can name 50,000 feeds. */
+    /** The limit for an encoded act. */
     public static final int BYTES_MAX = 4 << 20;
 
     private static final int SIGNATURE_BYTES = 64;
@@ -23,8 +23,8 @@ public record Act(Bytes id, Optional<Bytes> seat, Optional<Bytes> admin, Body bo
 
     public static Act signed(Identity signer, Optional<Bytes> seat, Optional<Bytes> admin, Body body) {
         Bytes content = contentOf(seat, admin, body);
-        Bytes id = idOf(content);
-        return new Act(id, seat, admin, body, Bytes.concat(Bytes.wrap(signer.sign(message(id))), content));
+        Wire.require(SIGNATURE_BYTES + content.length() <= BYTES_MAX, "an act is too long for other replicas");
+ Bytes id = idOf(content); return new Act(id, seat, admin, body, Bytes.concat(Bytes.wrap(signer.sign(message(id))), content));
     }
 
     /** Returns an act that has no author's seat. */

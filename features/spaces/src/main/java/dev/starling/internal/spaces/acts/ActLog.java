@@ -191,14 +191,18 @@ public final class ActLog {
             case Body.AddKeeper unused -> new Entry(act, index, uses, Set.of(PERSON, SEAT), act.id());
             case Body.Promote promote -> checkPromotion(act, promote, uses);
             case Body.Revoke revoke -> {
-                revoke.grants().forEach(grant -> require(get(grant).index() > 0, "the recovery link is permanent"));
+                require(!revoke.grants().isEmpty(), "a revocation ends nothing");
+ revoke.grants().forEach(grant -> require(get(grant).index() > 0, "the recovery link is permanent"));
                 yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             }
             case Body.ShareKey share -> {
                 require(get(share.key()).body() instanceof Body.NewKey, "a key does not exist");
                 yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             }
-            case Body.Witness unused -> new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
+            case Body.Witness witness -> {
+                require(get(witness.join()).body() instanceof Body.Join, "a witness names no guest");
+                yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
+            }
             case Body.Name unused -> new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             case Body.NewKey unused -> new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             case Body.Found unused -> throw new IllegalArgumentException("a member cannot sign this act");

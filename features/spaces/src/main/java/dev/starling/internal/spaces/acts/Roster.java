@@ -40,6 +40,9 @@ public final class Roster {
     /** A device that is a member. */
     public record Seat(Bytes id, Bytes device, Bytes person, Role role) {}
 
+    /** The ids take less than half of {@link Act#BYTES_MAX}. */
+    private static final int KEPT_MAX = 60_000;
+
     private final ActLog log;
     private final List<Entry> entries;
     private final Optional<Entry> ruling;
@@ -88,16 +91,32 @@ public final class Roster {
                 .toList();
     }
 
-    /** Returns the other revocations that are late for some revocations. */
+    /**
+     * Returns the other revocations that are late for some revocations. It adds those by which a demoted person, without its lost right,
+     * would void an act that its demotion keeps.
+     */
     public Set<Bytes> overruledBy(Set<Bytes> upheld) {
         List<Entry> all = all(Body.Revoke.class);
         Map<Grant, List<Entry>> holding = byGrant(
                 all.stream().filter(entry -> upheld.contains(entry.id())).toList());
         BitSet late = spread(entry -> isOmitted(entry, holding));
         return all.stream()
-                .filter(entry -> late.get(entry.index()) && !upheld.contains(entry.id()))
-                .map(Entry::id)
-                .collect(Collectors.toSet());
+                .filter(entry -> !upheld.contains(entry.id()) && (late.get(entry.index()) || undermines(entry, holding)))
+ .map(Entry::id).collect(Collectors.toSet()); }
+
+    private boolean undermines(Entry revocation, Map<Grant, List<Entry>> upheld) {
+        Bytes author = log.get(revocation.act().seat().orElseThrow()).person();
+        List<Bytes> kept = upheld.entrySet().stream()
+                .filter(ended -> log.get(ended.getKey()).person().equals(author))
+                .flatMap(ended -> ended.getValue().stream())
+                .flatMap(entry -> ((Body.Revoke) entry.body()).kept().stream())
+                .toList();
+        if (kept.isEmpty() || revocation.act().admin().isPresent()) {
+            return false;
+        }
+        Map<Grant, List<Entry>> alone = byGrant(List.of(revocation));
+        BitSet late = spread(entry -> isOmitted(entry, alone));
+        return kept.stream().flatMap(id -> log.find(id).stream()).anyMatch(entry -> late.get(entry.index()));
     }
 
     private static Map<Grant, List<Entry>> byGrant(List<Entry> revocations) {
@@ -264,14 +283,18 @@ public final class Roster {
                 - joins.getOrDefault(invitation, List.of()).size();
     }
 
-    /** Returns the ids of the acts that use one of these grants and are in effect. */
-    public SortedSet<Bytes> effectiveUses(Set<Grant> used) {
-        SortedSet<Bytes> ids = new TreeSet<>();
-        for (Entry entry : entries) {
-            if (!isVoid(entry) && entry.uses().stream().anyMatch(used::contains)) {
-                ids.add(entry.id());
-            }
-        }
-        return ids;
+    /**
+     * Returns the ids of the acts that a revocation of some grants keeps. If a member has flooded the space, these are the acts of
+     * administrators and the oldest others, so that the revocation is never too long.
+     */
+    public SortedSet<Bytes> actsToKeep(Set<Grant> used) {
+        return entries.stream()
+                .filter(entry -> !isVoid(entry) && entry.uses().stream().anyMatch(used::contains))
+                // Keys count even if their acts are void.
+                .filter(entry -> !(entry.body() instanceof Body.NewKey || entry.body() instanceof Body.ShareKey))
+                .sorted(Comparator.comparing(entry -> entry.uses().stream().noneMatch(grant -> grant.kind() == ADMIN)))
+                .limit(KEPT_MAX)
+                .map(Entry::id)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -57,10 +57,7 @@ public final class Contents {
         }
 
         public CommitLog.Batch readAll() {
-            if (generation >= 0) {
-                // The new document might not be able to apply all own commits, and would then use their clocks again.
-                own.restart();
-            }
+            
             Log log = logs.getOrDefault(document, NO_COMMITS);
             generation = log.generation;
             next = log.commits.size();
@@ -208,6 +205,8 @@ public final class Contents {
     }
 
     private void invalidate(Reader reader, int withdrawn) {
+        // A rebuilt document might not be able to apply all own commits, and would then use their clocks again.
+        own.restart();
         reader.documents.forEach(name -> logOf(name).generation++);
         changed.addAll(reader.documents);
         if (withdrawn > 0) {

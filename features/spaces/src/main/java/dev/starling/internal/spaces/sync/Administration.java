@@ -12,14 +12,17 @@ import dev.starling.internal.spaces.acts.Act;
 import dev.starling.internal.spaces.acts.ActLog;
 import dev.starling.internal.spaces.acts.Body;
 import dev.starling.internal.spaces.acts.Grant;
+import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.acts.Roster;
 import dev.starling.internal.spaces.keys.Names;
 import dev.starling.spaces.Role;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -28,6 +31,9 @@ import java.util.function.Predicate;
  * device lacks the right, or if the space would be left without an administrator.
  */
 public final class Administration {
+    /** With their feeds' ids, the positions of one revocation take less than half of {@link Act#BYTES_MAX}. */
+    private static final int POSITIONS_MAX = 25_000;
+
     private final Replica replica;
     private final ActLog log;
 
@@ -165,8 +171,22 @@ public final class Administration {
     private void revoke(List<Grant> grants, boolean restoring) {
         Roster roster = replica.roster();
         Set<Grant> set = Set.copyOf(grants);
-        replica.author(new Body.Revoke(
-                grants, roster.effectiveUses(set), replica.feeds().cut(set, roster, restoring)));
+        Set<Bytes> kept = roster.actsToKeep(set);
+        // The longest cut of several revocations counts for each feed, so a cut can be divided among them.
+        List<Body> parts = new ArrayList<>();
+        Map<Bytes, List<Position>> part = new TreeMap<>();
+        int positions = 0;
+        for (Map.Entry<Bytes, List<Position>> feed : replica.feeds().cut(set, roster, restoring).entrySet()) {
+            if (positions >= POSITIONS_MAX) {
+                parts.add(new Body.Revoke(grants, kept, part));
+                part = new TreeMap<>();
+                positions = 0;
+            }
+            part.put(feed.getKey(), feed.getValue());
+            positions += feed.getValue().size();
+        }
+        parts.add(new Body.Revoke(grants, kept, part));
+        replica.addOwn(parts.stream().map(replica::sign).toList());
         replica.maintain();
     }
 

@@ -57,6 +57,7 @@ final class Comparison {
     private final NavigableMap<Bytes, Position> items;
     private final BiConsumer<Bytes, Position> differs;
     private final Deque<Bytes> backlog = new ArrayDeque<>();
+    private long visited;
     private boolean ownTurn;
     private boolean sentEmpty;
     private boolean receivedEmpty;
@@ -106,9 +107,16 @@ final class Comparison {
         }
     }
 
-    private void onFingerprint(Range range, Bytes theirs) {
+    /** Returns the own items in a range that the other side has named. An honest side names each item about twice at each depth. */
+    private SortedMap<Bytes, Position> visit(Range range) {
         SortedMap<Bytes, Position> own = range.of(items);
-        if (fingerprint(own).equals(theirs)) {
+        visited += own.size();
+        Wire.require(visited <= 2L * (DEPTH_MAX + 1) * items.size(), "a comparison repeats itself");
+        return own;
+    }
+
+    private void onFingerprint(Range range, Bytes theirs) {
+        SortedMap<Bytes, Position> own = visit(range); if (fingerprint(own).equals(theirs)) {
             return;
         }
         if (range.depth() == DEPTH_MAX || own.size() <= LISTED_MAX) {
@@ -121,7 +129,7 @@ final class Comparison {
     }
 
     private void onItems(Range range, Map<Bytes, Position> theirs) {
-        range.of(items).forEach((id, own) -> onDifference(id, theirs.getOrDefault(id, ABSENT)));
+        visit(range).forEach((id, own) -> onDifference(id, theirs.getOrDefault(id, ABSENT)));
         Map<Bytes, Position> differences = new TreeMap<>();
         theirs.forEach((id, position) -> {
             Position own = items.getOrDefault(id, ABSENT);

@@ -46,8 +46,11 @@ public final class Replica {
     /** An act takes about this multiple of its encoded size, when it is decoded and indexed. */
     private static final int ACT_WEIGHT = 5;
 
-    /** Acts may exceed the quota by this factor, so that a full space can still remove the member that has filled it. */
+    /** Acts may exceed the quota by this factor, so that the members of a full space can still change. */
     private static final int ACT_HEADROOM = 2;
+
+    /** Only an administrator can end a flood of acts, so its revocations may take still more. */
+    private static final int REVOCATION_HEADROOM = 3;
 
     private final Identity identity;
     private final RandomGenerator random;
@@ -150,8 +153,7 @@ public final class Replica {
     public Session open(Bytes device, boolean calling) {
         Session session = new Session(this, device, calling);
         sessions.add(session);
-        session.endUnlessMember();
-        return session;
+        session.endUnlessMember(/* byItself= */ false); return session;
     }
 
     public Set<Session> sessions() {
@@ -208,60 +210,72 @@ public final class Replica {
     /** Takes the acts of a caller if that is a member with them, and otherwise changes nothing. */
     Optional<Refusal> admit(Bytes device, List<Bytes> acts, long epochMs) {
         int known = log.entries().size();
-        Optional<Refusal> refusal = Optional.of(Refusal.FULL);
-        try {
-            refusal = addActs(acts, /* verified= */ false, /* lenient= */ false)
-                    ? Admission.check(log, known, device, epochMs)
-                    : Optional.of(Refusal.UNKNOWN);
-        } finally {
-            if (refusal.isPresent()) {
-                log.truncate(known);
-            }
-        }
-        if (refusal.isEmpty()) {
-            List<Entry> added =
-                    List.copyOf(log.entries().subList(known, log.entries().size()));
-            onActs(known, null);
-            added.stream()
-                    .filter(entry ->
-                            entry.body() instanceof Body.Join && entry.device().equals(device))
-                    .forEach(this::witness);
-            shareKeys();
-        }
-        return refusal;
-    }
-
-    void receive(List<Bytes> acts, Session source) {
-        int known = log.entries().size();
-        try {
-            addActs(acts, /* verified= */ false, /* lenient= */ true);
-        } finally {
-            onActs(known, source);
-        }
-    }
-
-    /** Returns whether all acts were valid. Unless it is lenient, it stops at the first that is not. */
-    private boolean addActs(List<Bytes> acts, boolean verified, boolean lenient) {
-        long droppedBefore = dropped;
+        Optional<Refusal> refusal = Optional.empty();
         long added = 0;
-        for (int i = 0; i < acts.size() && (lenient || dropped == droppedBefore); i++) {
-            try {
-                Act act = Act.decode(acts.get(i));
-                if (log.find(act.id()).isEmpty()) {
-                    added += (long) ACT_WEIGHT * act.encoded().length();
-                    // Only an administrator can end a flood of acts, so its revocations always fit.
-                    boolean ends =
-                            act.body() instanceof Body.Revoke && act.admin().isPresent();
-                    if (!verified && !ends && (bytes + added) / ACT_HEADROOM > bytesMax) {
-                        throw new Full();
-                    }
-                    log.add(act, verified);
-                }
-            } catch (IllegalArgumentException unauthorized) {
-                dropped++;
-            }
+        for (int i = 0; i < acts.size() && refusal.isEmpty(); i++) {
+            int before = log.entries().size();
+            refusal = add(acts.get(i), /* verified= */ false, added);
+            added += log.entries().size() > before ? weightOf(acts.get(i)) : 0;
         }
-        return dropped == droppedBefore;
+        refusal = refusal.or(() -> Admission.check(log, known, device, epochMs));
+        if (refusal.isPresent()) {
+            log.truncate(known);
+            return refusal;
+        }
+        List<Entry> taken = List.copyOf(log.entries().subList(known, log.entries().size()));
+        onActs(known, null);
+        taken.stream()
+                .filter(entry -> entry.body() instanceof Body.Join && entry.device().equals(device))
+                .forEach(this::witness);
+        shareKeys();
+        return Optional.empty();
+    }
+
+    /** Takes each act that is authorized and fits, and returns whether all have fitted. */
+    boolean receive(List<Bytes> acts, Session source) {
+        int known = log.entries().size();
+        boolean fitted = true;
+        long added = 0;
+        for (Bytes act : acts) {
+            int before = log.entries().size();
+            fitted &= !add(act, /* verified= */ false, added).equals(Optional.of(Refusal.FULL));
+            added += log.entries().size() > before ? weightOf(act) : 0;
+        }
+        onActs(known, source);
+        return fitted;
+    }
+
+    /**
+     * Adds an act to the log only, or returns why not.
+     *
+     * @param pendingBytes the weight of the acts that have been added since {@link #onActs}
+     */
+    private Optional<Refusal> add(Bytes encoded, boolean verified, long pendingBytes) {
+        try {
+            Act act = Act.decode(encoded);
+            if (!verified
+                    && log.find(act.id()).isEmpty()
+                    && (bytes + pendingBytes + weightOf(encoded)) / headroomFor(act) > bytesMax) {
+                return Optional.of(Refusal.FULL);
+            }
+            log.add(act, verified);
+            return Optional.empty();
+        } catch (IllegalArgumentException unauthorized) {
+            dropped++;
+            return Optional.of(Refusal.UNKNOWN);
+        }
+    }
+
+    private int headroomFor(Act act) {
+        boolean ends = act.body() instanceof Body.Revoke revoke
+                && act.admin().map(Grant.Kind.ADMIN::of).filter(roster::isLive).isPresent()
+                && act.seat().flatMap(roster::seat).isPresent()
+                && revoke.grants().stream().anyMatch(roster::isLive);
+        return ends ? REVOCATION_HEADROOM : ACT_HEADROOM;
+    }
+
+    private static long weightOf(Bytes act) {
+        return (long) ACT_WEIGHT * act.length();
     }
 
     /** Stores, forwards and applies the log's entries from an index onwards. */
@@ -272,7 +286,7 @@ public final class Replica {
         }
         for (Entry entry : added) {
             items.put(entry.id(), new Position(0, entry.id()));
-            bytes += (long) ACT_WEIGHT * entry.act().encoded().length();
+            bytes += weightOf(entry.act().encoded());
             save(recordOf(entry));
             for (Session session : sessions) {
                 if (session != source) {
@@ -282,7 +296,7 @@ public final class Replica {
         }
         roster = new Roster(log);
         keyring.update();
-        sessions.forEach(Session::endUnlessMember);
+        sessions.forEach(session -> session.endUnlessMember(/* byItself= */ session == source));
     }
 
     void receive(Segment segment, Session source) {
@@ -352,8 +366,15 @@ public final class Replica {
         markOfOwnChanges = raiseMark();
     }
 
-    /** Signs and adds an act of this device, which must be a member. An administrator uses its grant for all that affects other persons. */
+    /** Signs and adds an act of this device, which must be a member. */
     public Act author(Body body) {
+        Act act = sign(body);
+        addOwn(List.of(act));
+        return act;
+    }
+
+    /** An administrator uses its grant for all that affects other persons. */
+    Act sign(Body body) {
         Roster.Seat own = seat().orElseThrow();
         boolean routine = body instanceof Body.Witness
                 || body instanceof Body.NewKey
@@ -363,9 +384,7 @@ public final class Replica {
                 .filter(grant -> !routine)
                 .map(Grant::act)
                 .findFirst();
-        Act act = Act.signed(identity, Optional.of(own.id()), admin, body);
-        addOwn(List.of(act));
-        return act;
+        return Act.signed(identity, Optional.of(own.id()), admin, body);
     }
 
     /** Adds a segment that this device has signed. */
@@ -471,7 +490,7 @@ public final class Replica {
         for (Bytes record : records) {
             Bytes content = record.slice(1, record.length());
             if (record.at(0) == ACT_RECORD) {
-                addActs(List.of(content), /* verified= */ true, /* lenient= */ true);
+                var unused = add(content, /* verified= */ true, 0);
                 continue;
             }
             try {

@@ -54,6 +54,9 @@ public final class Session {
     /** Whether this replica lacks the acts by which it could tell a member, because it is joining. */
     private boolean trusting;
 
+    /** Whether the neighbour has brought its own removal. It can still deliver its commits and get one confirmation, but nothing else. */
+    private boolean leaving;
+
     private boolean ended;
     private boolean full;
     private @Nullable Refusal refusal;
@@ -90,7 +93,7 @@ public final class Session {
 
     /** Returns whether both sides take each other for members. */
     public boolean isEstablished() {
-        return admitted && !ended;
+        return admitted && !ended && !leaving;
     }
 
     /** Returns whether the driver can close the stream. */
@@ -98,7 +101,7 @@ public final class Session {
         return ended && urgent.isEmpty();
     }
 
-    /** Returns whether the session has ended because this replica has reached its quota. */
+    /** Returns whether this replica has refused an item for its quota. */
     public boolean isFull() {
         return full;
     }
@@ -167,16 +170,22 @@ public final class Session {
     }
 
     private void receiveFromMember(int kind, ByteReader in) {
+        if (full && (kind == SEGMENT || kind == MARK)) {
+            refuse(Refusal.FULL);
+            return;
+        }
         switch (kind) {
             case RANGES -> comparison.read(in);
-            case ACTS -> replica.receive(readActs(in), this);
+            case ACTS -> {
+                // A revocation may follow the acts that do not fit, so the session goes on until the last act.
+                full |= !leaving && !replica.receive(readActs(in), this);
+            }
             case SEGMENT -> replica.receive(Segment.read(in), this);
             case SIGNAL -> replica.receive(Signal.decode(Wire.bytes(in)), this);
             case MARK -> {
                 latestMark = new Mark(in.varUint(), replica.version());
                 dueMark = dueMark == null ? latestMark : dueMark;
-                trusting = false;
-                endUnlessMember();
+                trusting = false; endUnlessMember(/* byItself= */ false);
             }
             case STORED -> {
                 confirmedMark = Math.min(in.varUint(), sentMark);
@@ -208,10 +217,19 @@ public final class Session {
         }
     }
 
-    /** Called after each change of the member list. */
-    void endUnlessMember() {
-        if ((admitted || calling) && !trusting && !ended && !replica.isMember(device)) {
-            refuse(Refusal.REMOVED);
+    /**
+     * Called after each change of the member list.
+     *
+     * @param byItself whether the neighbour has sent that change
+     */
+    void endUnlessMember(boolean byItself) {
+        if ((admitted || calling) && !trusting && !ended && !leaving && !replica.isMember(device)) {
+            leaving = byItself && admitted;
+            dueMark = null;
+            latestMark = null;
+            if (!leaving) {
+                refuse(Refusal.REMOVED);
+            }
         }
     }
 
@@ -233,6 +251,9 @@ public final class Session {
         if (!urgent.isEmpty() || ended) {
             return Optional.ofNullable(urgent.poll());
         }
+        if (leaving) {
+            return pollFarewell();
+        }
         if (!comparison.isDone()) {
             return comparison.isOwnTurn() ? Optional.of(message(RANGES, comparison::write)) : Optional.empty();
         }
@@ -248,11 +269,23 @@ public final class Session {
                 .or(this::pollMarks);
     }
 
+    private Optional<Bytes> pollFarewell() {
+        Optional<Bytes> confirmation = pollConfirmation();
+        if (confirmation.isPresent()) {
+            refuse(Refusal.REMOVED);
+        }
+        return confirmation;
+    }
+
     private Optional<Bytes> pollMarks() {
         if (sentMark < replica.mark()) {
             sentMark = replica.mark();
             return Optional.of(message(MARK, out -> out.varUint(sentMark)));
         }
+        return pollConfirmation();
+    }
+
+    private Optional<Bytes> pollConfirmation() {
         Mark due = latestMark != null && replica.isDurable(latestMark.version()) ? latestMark : dueMark;
         if (due == null || !replica.isDurable(due.version())) {
             return Optional.empty();

@@ -294,7 +294,16 @@ class CommitsTest {
     }
 
     @Test
-    void no_message_makes_a_session_throw() {
+    void a_comparison_that_asks_for_the_same_items_again_and_again_is_refused() {
+        Session serving = ann.replica.open(bob.key(), /* calling= */ false);
+
+        serving.receive(Bytes.fromHex("00" + "01000000".repeat(100)), Device.NOW_MS);
+
+        assertThat(serving.isEstablished()).isFalse();
+        assertThat(ann.replica.dropped()).isEqualTo(1);
+    }
+
+    @Test void no_message_makes_a_session_throw() {
         ann.append("hello");
         ann.remove(ann.admit("visitor", READER));
         SplittableRandom random = new SplittableRandom(1);

@@ -212,6 +212,8 @@ class MembersTest {
                         Optional.empty(),
                         new Body.Promote(evePerson, Optional.empty(), ADMINISTRATOR)),
                 Act.signed(eve.identity, new Body.Rule(1, Set.of())),
+  Act.signed(eve.identity, seat, Optional.empty(), new Body.Revoke(List.of(), Set.of(), Map.of())),
+  Act.signed(eve.identity, seat, Optional.empty(), new Body.Witness(Device.SPACE)),
                 Act.join(eve.identity, Device.SPACE, eve.identity, 0),
                 Act.signed(box.identity, Optional.of(box.seat()), Optional.empty(), ownDevice),
                 Act.signed(
@@ -250,7 +252,39 @@ class MembersTest {
     }
 
     @Test
-    void the_last_administrator_can_neither_leave_nor_step_down() {
+    void the_recovery_link_undoes_a_demoted_founders_attempt_to_void_her_guests() {
+        Device bob = ann.admit("bob", ADMINISTRATOR);
+        bob.administration.setRole(bob.personOf(ann), READER);
+        Bytes demotion = bob.lastAct(Body.Revoke.class).id();
+        Body leaving = revocation(Grant.Kind.PERSON.of(ann.personOf(ann)));
+        bob.takeActs(List.of(Act.signed(ann.identity, Optional.of(ann.seat()), Optional.empty(), leaving).encoded()));
+        assertThat(bob.replica.seat()).isEmpty();
+
+        bob.administration.uphold(Device.RECOVERY, Set.of(demotion));
+
+        assertThat(bob.roleOf(bob)).contains(ADMINISTRATOR);
+        assertThat(bob.roleOf(ann)).contains(READER);
+    }
+
+    @Test
+    void a_removal_reaches_a_keeper_whose_quota_the_removed_member_has_filled_with_acts() {
+        Device eve = ann.admit("eve", READER);
+        Device box = new Device("box", 1, 50_000);
+        box.join(ann.invite(KEEPER), ann);
+        for (int i = 0; i < 150; i++) {
+            eve.invite(Optional.empty(), 1);
+        }
+        eve.meet(ann);
+        assertThat(eve.meet(box).refusal()).contains(Refusal.FULL);
+
+        ann.remove(eve);
+
+        assertThat(ann.meet(box).refusal()).contains(Refusal.FULL);
+        assertThat(box.roleOf(eve)).isEmpty();
+        assertThat(box.replica.freeBytes()).isGreaterThan(-100_000);
+    }
+
+    @Test void the_last_administrator_can_neither_leave_nor_step_down() {
         ann.admit("bob", WRITER);
 
         assertThatIllegalStateException().isThrownBy(() -> ann.remove(ann));
