@@ -336,8 +336,14 @@ final class SpaceDriver {
     /** Blocks until all changes so far are on this device's disk. Returns false if there is none, or it fails. */
     boolean awaitStored(Duration timeout) {
         long version = request(replica::version);
-        return store != null
-                && await(() -> replica.isDurable(version) || store.isFailing(), timeout)
+        if (store == null) {
+            return false;
+        }
+        long failures = read(() -> {
+            store.retryWrite();
+            return store.failures();
+        });
+        return await(() -> replica.isDurable(version) || store.failures() > failures, timeout)
                 && read(() -> replica.isDurable(version));
     }
 

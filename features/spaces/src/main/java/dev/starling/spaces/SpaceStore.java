@@ -31,6 +31,7 @@ final class SpaceStore {
     private long requested;
     private boolean syncing;
     private boolean failing;
+ private long failures;
     private long retryNs = Env.NEVER;
 
     /** May block while the store opens the journal, so the caller must not hold the lock. */
@@ -102,7 +103,8 @@ final class SpaceStore {
                 driver.report("cannot be written to the disk, so its latest changes are confirmed to nobody. Free some"
                         + " space, or follow the state folder's warning; writing then resumes by itself");
             }
-            retryNs = driver.nowNs() + RETRY_NS;
+            failures++;
+ retryNs = driver.nowNs() + RETRY_NS;
         } else if (journal.status().losses() == lossesBefore
                 && !journal.status().lost()) {
             replica.onDurable(version);
@@ -125,18 +127,27 @@ final class SpaceStore {
         return retryNs;
     }
 
-    /** Repeats a failed write, and returns whether the caller must call {@link #retryRead}. */
+    /** Repeats a failed write if that is due, and returns whether the caller must call {@link #retryRead}. */
     boolean tick(long nowNs) {
         if (nowNs < retryNs) {
             return false;
         }
         boolean unread = journal.status().unread();
         retryNs = unread ? nowNs + RETRY_NS : Env.NEVER;
+        retryWrite();
+        return unread;
+    }
+
+    /** Repeats a failed write at once. */
+    void retryWrite() {
         if (failing && !syncing) {
             journal.verify();
             sync();
         }
-        return unread;
+    }
+
+    long failures() {
+        return failures;
     }
 
     /** Blocks, so the caller must not hold the lock. */

@@ -58,7 +58,7 @@ class SpaceSimulationTest {
             assertThat(space("eve").self()).isEmpty();
         });
         assertThat(secrets).isNotEmpty().noneMatch(words("eve")::contains);
-        Baseline.check(simulation);
+        Baseline.check(simulation, () -> {}, SpaceStepsTest.SESSIONS);
     }
 
     private Space space(String name) {

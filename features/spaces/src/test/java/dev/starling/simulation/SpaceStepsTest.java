@@ -21,6 +21,9 @@ import java.util.TreeSet;
 
 /** A guest joins and writes although any one step fails, and what it has stored reaches the founder and survives a power cut. */
 final class SpaceStepsTest {
+    /** The accounts of the streams that members keep open. */
+    static final List<String> SESSIONS = List.of("internal.host.serving.InFlight", "internal.host.flow.OutgoingMessage");
+
     private final Map<String, OpenDocument> replicas = new TreeMap<>();
     private final Set<String> stored = new TreeSet<>();
     private String link = "";
@@ -57,7 +60,7 @@ final class SpaceStepsTest {
         replicas.remove("ben");
         simulation.eventually("the guest has started again", ofMinutes(3), () -> replicas.containsKey("ben"));
         assertThat(lines("ben")).containsAll(stored);
-        Baseline.check(simulation);
+        Baseline.check(simulation, () -> {}, SESSIONS);
     }
 
     private Spaces open(Scenario scenario, Node node) {

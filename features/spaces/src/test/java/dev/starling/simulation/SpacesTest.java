@@ -417,7 +417,26 @@ class SpacesTest {
     }
 
     @Test
-    void a_device_that_has_not_heard_of_its_removal_joins_again_with_a_new_link() {
+    void an_edit_that_builds_on_a_withdrawn_one_appears_where_the_withdrawn_one_was_never_shown() {
+        Machine eve = new Machine("eve");
+        Space removed = admit(eve, "Eve", WRITER);
+        Space joined = admit(bob, "Bob", WRITER);
+        joined.onWithdrawal(withdrawal -> {});
+        removed.onWithdrawal(withdrawal -> {});
+        add(family, "milk");
+        world.run(ofMinutes(1));
+        ann.host.disconnect(ofMinutes(1));
+        family.remove(eve.id());
+        add(removed, "late");
+        assertThat(world.runUntil(() -> items(joined).size() == 2, TIMEOUT)).isTrue();
+        add(joined, "tea");
+
+        world.run(ofMinutes(5));
+
+        assertThat(items(family)).isEqualTo(List.of("milk", "tea")).isEqualTo(items(joined));
+    }
+
+    @Test void a_device_that_has_not_heard_of_its_removal_joins_again_with_a_new_link() {
         admit(bob, "Bob", WRITER);
         bob.host.crash();
         family.remove(bob.id());
