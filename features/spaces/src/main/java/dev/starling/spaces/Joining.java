@@ -36,7 +36,7 @@ final class Joining {
 
     /** Blocks until this device is a member with a key and the present content, and otherwise throws. */
     void run(Duration timeout) {
-        long startNs = driver.nowNs();
+        
         Map<Bytes, List<Multiaddr>> contacts = contacts();
         long mark = driver.request(() -> {
             
@@ -55,7 +55,11 @@ final class Joining {
         if (!joined) {
             throw driver.read(this::failure);
         }
-        var unused = driver.awaitStored(timeout.minusNanos(driver.nowNs() - startNs));
+        if (driver.host().store().isPresent() && !driver.awaitStored(Spaces.STORE_TIMEOUT)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "this device has joined, but cannot store the space; check the disk and its free space, and join again");
+        }
     }
 
     private Map<Bytes, List<Multiaddr>> contacts() {

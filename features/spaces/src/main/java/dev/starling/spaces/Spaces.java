@@ -38,7 +38,7 @@ public final class Spaces {
     private static final int HEAP_PARTS = 4;
 
     private static final Duration LOAD_TIMEOUT = Duration.ofHours(1);
-    private static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
 
     private record Keeping(Predicate<? super PeerId> from, long bytesMax) {}
 
@@ -172,12 +172,12 @@ public final class Spaces {
     }
 
     /**
-     * Joins a space, and blocks until this device has its key and its content. It is safe to call this again after a failure or a crash.
+     * Joins a space, and blocks until this device has its key and its content, also in its store. It is safe to call this again after a failure or a crash.
      *
      * @param invitation a {@linkplain Invitation#link link} or a {@linkplain Invitation#code code}
      * @throws IllegalArgumentException if the text is neither
      * @throws PeerException with {@code NOT_FOUND} if the invitation has expired, was withdrawn or is used up; with {@code TIMEOUT}, and a
-     *     message that says what is missing; or with {@code PROTOCOL} if the code is wrong
+     *     message that says what is missing; with {@code PROTOCOL} if the code is wrong; or with {@code STORAGE}
      */
     public Space join(String invitation, Duration timeout) {
         long startNs = host.eventLoop().nowNs();

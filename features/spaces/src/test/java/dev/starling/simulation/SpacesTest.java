@@ -317,7 +317,19 @@ class SpacesTest {
     }
 
     @Test
-    void an_edit_that_is_not_allowed_throws_and_changes_nothing() {
+    void a_join_that_cannot_be_stored_fails_and_can_be_repeated() {
+        String link = family.invite("Bob", READER).link();
+        bob.host.fillDisk(ofMinutes(1));
+
+        assertFails(PeerException.Code.STORAGE, "cannot store", () -> bob.join(link));
+        bob.host.crash();
+        world.run(ofMinutes(1));
+        bob.start();
+
+        assertThat(bob.join(link).members()).hasSize(2);
+    }
+
+    @Test void an_edit_that_is_not_allowed_throws_and_changes_nothing() {
         add(family, "milk");
         Space joined = admit(bob, "Bob", READER);
         Document other = new Document(1);

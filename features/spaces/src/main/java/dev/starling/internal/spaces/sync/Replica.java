@@ -294,8 +294,13 @@ public final class Replica {
                 }
             }
         }
+        boolean wasMember = seat().isPresent();
         roster = new Roster(log);
         keyring.update();
+        if (wasMember && seat().isEmpty()) {
+            // A neighbour that hears of the removal from this device ends the session at the next mark.
+            mark++;
+        }
         sessions.forEach(session -> session.endUnlessMember(/* byItself= */ session == source));
     }
 
