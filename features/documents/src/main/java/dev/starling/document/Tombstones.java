@@ -112,11 +112,14 @@ final class Tombstones {
     boolean isMissingFor(Update valid) {
         return !(items.isEmpty() && laterFrom.isEmpty())
                 && decode(valid).map(Tombstones::structsOf).orElse(List.of()).stream()
-                        .anyMatch(struct -> struct instanceof Item item && item.origins().stream().anyMatch(this::isMissing));
+                        .anyMatch(struct -> struct instanceof Item item
+                                && item.origins().stream().anyMatch(this::isMissing));
     }
 
     private boolean isMissing(StructId origin) {
         Item item = withdrawnAt(origin);
-        return item != null ? !needed.contains(item) : origin.clock() >= laterFrom.getOrDefault(origin.client().id, Long.MAX_VALUE);
+        return item != null
+                ? !needed.contains(item)
+                : origin.clock() >= laterFrom.getOrDefault(origin.client().id, Long.MAX_VALUE);
     }
 }

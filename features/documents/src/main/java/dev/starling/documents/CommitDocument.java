@@ -106,7 +106,8 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
             if (loaded && rebuilds) {
                 log.onRebuilt();
             }
-            loaded = true; applyQueued();
+            loaded = true;
+            applyQueued();
             if (rebuilds) {
                 histories.forEach((list, history) -> history.replaceList(document.array(list)));
             }
@@ -141,7 +142,11 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
     private void applyQueued() {
         CRDT.useClient(document, log.client());
         depth++;
-        try { incomplete = false; updates.apply(log::onDropped); } catch (DocumentFull full) { incomplete = true;
+        try {
+            incomplete = false;
+            updates.apply(log::onDropped);
+        } catch (DocumentFull full) {
+            incomplete = true;
             problems.report(ProblemReporter.Kind.FULL);
         } finally {
             depth--;

@@ -25,7 +25,7 @@ final class Joining {
     // The space's lock guards these fields.
     private @Nullable Refusal refusal;
     private boolean prepared;
- private boolean reached;
+    private boolean reached;
     private boolean over;
 
     Joining(SpaceDriver driver, Link link) {
@@ -36,10 +36,9 @@ final class Joining {
 
     /** Blocks until this device is a member with a key and the present content, and otherwise throws. */
     void run(Duration timeout) {
-        
+
         Map<Bytes, List<Multiaddr>> contacts = contacts();
         long mark = driver.request(() -> {
-            
             contacts.forEach(driver.links::addContact);
             driver.links.hurry();
             return replica.raiseMark();

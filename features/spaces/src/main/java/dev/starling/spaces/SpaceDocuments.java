@@ -28,7 +28,7 @@ final class SpaceDocuments {
     private final SpaceDriver driver;
     private final CommitDocuments.Opener opener;
     private final Map<String, Log> open = new TreeMap<>();
- private final List<Inbox<String>> rebuildListeners = new CopyOnWriteArrayList<>();
+    private final List<Inbox<String>> rebuildListeners = new CopyOnWriteArrayList<>();
 
     SpaceDocuments(SpaceDriver driver, CommitDocuments.Opener opener) {
         this.driver = driver;
@@ -170,7 +170,8 @@ final class SpaceDocuments {
             rebuildListeners.forEach(inbox -> inbox.put(name));
         }
 
-        @Override public void onDropped() {
+        @Override
+        public void onDropped() {
             driver.later(driver.replica::countDropped);
         }
 

@@ -401,7 +401,8 @@ final class SpaceDriver {
     void requireRead() {
         if (!isRead()) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, "the space " + shortId() + " cannot be read from the disk; check the disk");
+                    PeerException.Code.STORAGE,
+                    "the space " + shortId() + " cannot be read from the disk; check the disk");
         }
     }
 

@@ -46,7 +46,7 @@ final class SpaceLinks {
     private final Map<Bytes, List<Multiaddr>> contacts = new HashMap<>();
     private final Set<Bytes> reportedFull = new HashSet<>();
     private long confirmedMark;
- private boolean toldOfRemoval;
+    private boolean toldOfRemoval;
 
     SpaceLinks(SpaceDriver driver) {
         this.driver = driver;
@@ -85,7 +85,7 @@ final class SpaceLinks {
     /** Starts the calls that are due, and returns the time of the next. The caller does not hold the lock. */
     long call(long nowNs) {
         // A device that has left goes on calling until another replica knows that.
- if (driver.read(() -> replica.seat().isEmpty() && toldOfRemoval)) {
+        if (driver.read(() -> replica.seat().isEmpty() && toldOfRemoval)) {
             return Env.NEVER;
         }
         for (Bytes device : driver.read(() -> neighbours.due(replica.roster(), linked(), nowNs))) {
@@ -153,7 +153,7 @@ final class SpaceLinks {
         List<Stream> replaced = new ArrayList<>();
         Session session = driver.request(() -> {
             driver.requireRead();
- Session opened = replica.open(device, calling);
+            Session opened = replica.open(device, calling);
             streams.put(opened, stream);
             replaced.addAll(evictFor(opened));
             return opened;
@@ -168,7 +168,8 @@ final class SpaceLinks {
         } finally {
             driver.change(() -> {
                 session.close();
-                streams.remove(session); });
+                streams.remove(session);
+            });
         }
         return session;
     }
@@ -219,7 +220,8 @@ final class SpaceLinks {
 
     private void noteProgress(Session session) {
         confirmedMark = Math.max(confirmedMark, session.confirmedMark());
-        toldOfRemoval = replica.seat().isEmpty() && (toldOfRemoval || session.refusal().equals(Optional.of(Refusal.REMOVED)));
+        toldOfRemoval =
+                replica.seat().isEmpty() && (toldOfRemoval || session.refusal().equals(Optional.of(Refusal.REMOVED)));
         if (session.confirmedMark() > 0) {
             stored.put(session.device(), session.storedMark());
         }

@@ -31,7 +31,7 @@ final class SpaceStore {
     private long requested;
     private boolean syncing;
     private boolean failing;
- private long failures;
+    private long failures;
     private long retryNs = Env.NEVER;
 
     /** May block while the store opens the journal, so the caller must not hold the lock. */
@@ -104,7 +104,7 @@ final class SpaceStore {
                         + " space, or follow the state folder's warning; writing then resumes by itself");
             }
             failures++;
- retryNs = driver.nowNs() + RETRY_NS;
+            retryNs = driver.nowNs() + RETRY_NS;
         } else if (journal.status().losses() == lossesBefore
                 && !journal.status().lost()) {
             replica.onDurable(version);

@@ -212,7 +212,7 @@ public final class Spaces {
      * @throws PeerException with {@code STORAGE} if the space cannot be read, or the deletion cannot be written
      */
     public void delete(Space space) {
- space.driver.requireRead();
+        space.driver.requireRead();
         discard(space);
         Pending<Boolean> durable = host.pending();
         host.store().ifPresentOrElse(store -> store.whenDurable(durable::complete), () -> durable.complete(true));

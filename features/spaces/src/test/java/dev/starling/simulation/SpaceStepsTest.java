@@ -22,7 +22,8 @@ import java.util.TreeSet;
 /** A guest joins and writes although any one step fails, and what it has stored reaches the founder and survives a power cut. */
 final class SpaceStepsTest {
     /** The accounts of the streams that members keep open. */
-    static final List<String> SESSIONS = List.of("internal.host.serving.InFlight", "internal.host.flow.OutgoingMessage");
+    static final List<String> SESSIONS =
+            List.of("internal.host.serving.InFlight", "internal.host.flow.OutgoingMessage");
 
     private final Map<String, OpenDocument> replicas = new TreeMap<>();
     private final Set<String> stored = new TreeSet<>();

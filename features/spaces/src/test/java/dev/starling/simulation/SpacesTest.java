@@ -329,7 +329,8 @@ class SpacesTest {
         assertThat(bob.join(link).members()).hasSize(2);
     }
 
-    @Test void an_edit_that_is_not_allowed_throws_and_changes_nothing() {
+    @Test
+    void an_edit_that_is_not_allowed_throws_and_changes_nothing() {
         add(family, "milk");
         Space joined = admit(bob, "Bob", READER);
         Document other = new Document(1);
@@ -448,7 +449,8 @@ class SpacesTest {
         assertThat(items(family)).isEqualTo(List.of("milk", "tea")).isEqualTo(items(joined));
     }
 
-    @Test void a_device_that_has_not_heard_of_its_removal_joins_again_with_a_new_link() {
+    @Test
+    void a_device_that_has_not_heard_of_its_removal_joins_again_with_a_new_link() {
         admit(bob, "Bob", WRITER);
         bob.host.crash();
         family.remove(bob.id());
@@ -458,7 +460,8 @@ class SpacesTest {
         assertThat(bob.join(link).self().orElseThrow().name()).isEqualTo("Robert");
     }
 
-    @Test void presence_names_the_member_that_has_signed_it() {
+    @Test
+    void presence_names_the_member_that_has_signed_it() {
         Space joined = admit(bob, "Bob", READER);
         Presence seen = family.document("list").presence();
 

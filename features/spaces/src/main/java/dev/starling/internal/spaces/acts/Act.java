@@ -24,7 +24,8 @@ public record Act(Bytes id, Optional<Bytes> seat, Optional<Bytes> admin, Body bo
     public static Act signed(Identity signer, Optional<Bytes> seat, Optional<Bytes> admin, Body body) {
         Bytes content = contentOf(seat, admin, body);
         Wire.require(SIGNATURE_BYTES + content.length() <= BYTES_MAX, "an act is too long for other replicas");
- Bytes id = idOf(content); return new Act(id, seat, admin, body, Bytes.concat(Bytes.wrap(signer.sign(message(id))), content));
+        Bytes id = idOf(content);
+        return new Act(id, seat, admin, body, Bytes.concat(Bytes.wrap(signer.sign(message(id))), content));
     }
 
     /** Returns an act that has no author's seat. */

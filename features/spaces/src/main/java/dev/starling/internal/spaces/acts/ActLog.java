@@ -192,7 +192,7 @@ public final class ActLog {
             case Body.Promote promote -> checkPromotion(act, promote, uses);
             case Body.Revoke revoke -> {
                 require(!revoke.grants().isEmpty(), "a revocation ends nothing");
- revoke.grants().forEach(grant -> require(get(grant).index() > 0, "the recovery link is permanent"));
+                revoke.grants().forEach(grant -> require(get(grant).index() > 0, "the recovery link is permanent"));
                 yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             }
             case Body.ShareKey share -> {

@@ -101,8 +101,11 @@ public final class Roster {
                 all.stream().filter(entry -> upheld.contains(entry.id())).toList());
         BitSet late = spread(entry -> isOmitted(entry, holding));
         return all.stream()
-                .filter(entry -> !upheld.contains(entry.id()) && (late.get(entry.index()) || undermines(entry, holding)))
- .map(Entry::id).collect(Collectors.toSet()); }
+                .filter(entry ->
+                        !upheld.contains(entry.id()) && (late.get(entry.index()) || undermines(entry, holding)))
+                .map(Entry::id)
+                .collect(Collectors.toSet());
+    }
 
     private boolean undermines(Entry revocation, Map<Grant, List<Entry>> upheld) {
         Bytes author = log.get(revocation.act().seat().orElseThrow()).person();

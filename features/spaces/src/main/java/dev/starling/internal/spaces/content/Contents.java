@@ -57,7 +57,7 @@ public final class Contents {
         }
 
         public CommitLog.Batch readAll() {
-            
+
             Log log = logs.getOrDefault(document, NO_COMMITS);
             generation = log.generation;
             next = log.commits.size();

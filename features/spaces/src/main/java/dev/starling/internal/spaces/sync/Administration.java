@@ -176,7 +176,8 @@ public final class Administration {
         List<Body> parts = new ArrayList<>();
         Map<Bytes, List<Position>> part = new TreeMap<>();
         int positions = 0;
-        for (Map.Entry<Bytes, List<Position>> feed : replica.feeds().cut(set, roster, restoring).entrySet()) {
+        for (Map.Entry<Bytes, List<Position>> feed :
+                replica.feeds().cut(set, roster, restoring).entrySet()) {
             if (positions >= POSITIONS_MAX) {
                 parts.add(new Body.Revoke(grants, kept, part));
                 part = new TreeMap<>();

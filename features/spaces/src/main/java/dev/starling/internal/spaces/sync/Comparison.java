@@ -116,7 +116,8 @@ final class Comparison {
     }
 
     private void onFingerprint(Range range, Bytes theirs) {
-        SortedMap<Bytes, Position> own = visit(range); if (fingerprint(own).equals(theirs)) {
+        SortedMap<Bytes, Position> own = visit(range);
+        if (fingerprint(own).equals(theirs)) {
             return;
         }
         if (range.depth() == DEPTH_MAX || own.size() <= LISTED_MAX) {

@@ -153,7 +153,8 @@ public final class Replica {
     public Session open(Bytes device, boolean calling) {
         Session session = new Session(this, device, calling);
         sessions.add(session);
-        session.endUnlessMember(/* byItself= */ false); return session;
+        session.endUnlessMember(/* byItself= */ false);
+        return session;
     }
 
     public Set<Session> sessions() {
@@ -222,10 +223,12 @@ public final class Replica {
             log.truncate(known);
             return refusal;
         }
-        List<Entry> taken = List.copyOf(log.entries().subList(known, log.entries().size()));
+        List<Entry> taken =
+                List.copyOf(log.entries().subList(known, log.entries().size()));
         onActs(known, null);
         taken.stream()
-                .filter(entry -> entry.body() instanceof Body.Join && entry.device().equals(device))
+                .filter(entry ->
+                        entry.body() instanceof Body.Join && entry.device().equals(device))
                 .forEach(this::witness);
         shareKeys();
         return Optional.empty();

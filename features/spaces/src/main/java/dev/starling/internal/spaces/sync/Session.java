@@ -185,7 +185,8 @@ public final class Session {
             case MARK -> {
                 latestMark = new Mark(in.varUint(), replica.version());
                 dueMark = dueMark == null ? latestMark : dueMark;
-                trusting = false; endUnlessMember(/* byItself= */ false);
+                trusting = false;
+                endUnlessMember(/* byItself= */ false);
             }
             case STORED -> {
                 confirmedMark = Math.min(in.varUint(), sentMark);

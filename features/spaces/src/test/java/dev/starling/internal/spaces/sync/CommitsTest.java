@@ -303,7 +303,8 @@ class CommitsTest {
         assertThat(ann.replica.dropped()).isEqualTo(1);
     }
 
-    @Test void no_message_makes_a_session_throw() {
+    @Test
+    void no_message_makes_a_session_throw() {
         ann.append("hello");
         ann.remove(ann.admit("visitor", READER));
         SplittableRandom random = new SplittableRandom(1);

@@ -212,8 +212,8 @@ class MembersTest {
                         Optional.empty(),
                         new Body.Promote(evePerson, Optional.empty(), ADMINISTRATOR)),
                 Act.signed(eve.identity, new Body.Rule(1, Set.of())),
-  Act.signed(eve.identity, seat, Optional.empty(), new Body.Revoke(List.of(), Set.of(), Map.of())),
-  Act.signed(eve.identity, seat, Optional.empty(), new Body.Witness(Device.SPACE)),
+                Act.signed(eve.identity, seat, Optional.empty(), new Body.Revoke(List.of(), Set.of(), Map.of())),
+                Act.signed(eve.identity, seat, Optional.empty(), new Body.Witness(Device.SPACE)),
                 Act.join(eve.identity, Device.SPACE, eve.identity, 0),
                 Act.signed(box.identity, Optional.of(box.seat()), Optional.empty(), ownDevice),
                 Act.signed(
@@ -257,7 +257,8 @@ class MembersTest {
         bob.administration.setRole(bob.personOf(ann), READER);
         Bytes demotion = bob.lastAct(Body.Revoke.class).id();
         Body leaving = revocation(Grant.Kind.PERSON.of(ann.personOf(ann)));
-        bob.takeActs(List.of(Act.signed(ann.identity, Optional.of(ann.seat()), Optional.empty(), leaving).encoded()));
+        bob.takeActs(List.of(Act.signed(ann.identity, Optional.of(ann.seat()), Optional.empty(), leaving)
+                .encoded()));
         assertThat(bob.replica.seat()).isEmpty();
 
         bob.administration.uphold(Device.RECOVERY, Set.of(demotion));
@@ -284,7 +285,8 @@ class MembersTest {
         assertThat(box.replica.freeBytes()).isGreaterThan(-100_000);
     }
 
-    @Test void the_last_administrator_can_neither_leave_nor_step_down() {
+    @Test
+    void the_last_administrator_can_neither_leave_nor_step_down() {
         ann.admit("bob", WRITER);
 
         assertThatIllegalStateException().isThrownBy(() -> ann.remove(ann));
