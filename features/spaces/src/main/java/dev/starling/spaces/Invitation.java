@@ -33,7 +33,7 @@ public final class Invitation {
     }
 
     /**
-     * Returns the link for {@link Spaces#join}. Any member or keeper that the link names redeems it, also while this device is offline. Whoever
+     * Returns the link for {@link Spaces#join}. Any member or keeper that the link names redeems it, also while this device is offline. Any peer that
      * reads the link can use it, so send it over a private channel.
      */
     public String link() {

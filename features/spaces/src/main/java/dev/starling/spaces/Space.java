@@ -93,7 +93,7 @@ public final class Space implements Predicate<PeerId> {
     // ---- documents
 
     /**
-     * Opens a document, which exists as soon as somebody edits it. Opening it again returns the same object, which must be closed as often as
+     * Opens a document, which exists as soon as a writer edits it. Opening it again returns the same object, which must be closed as often as
      * it was opened. The space stores and forwards all documents, whether they are open or not.
      *
      * <p>An edit throws and changes nothing if this device may not write ({@link IllegalStateException}), or if it adds more than 4 MiB or
@@ -311,8 +311,8 @@ public final class Space implements Predicate<PeerId> {
 
     /**
      * Removes a person with all its devices, or a keeper, and replaces the key. Changes by that member of which this device has not heard
-     * are {@linkplain Withdrawal withdrawn}, so this method first waits up to ten seconds to catch up with a connected replica. Everybody can
-     * remove their own person, which is how to leave, and administrators can remove anybody.
+     * are {@linkplain Withdrawal withdrawn}, so this method first waits up to ten seconds to catch up with a connected replica. A member can
+     * remove its own person, which is how to leave, and administrators can remove any member.
      */
     public Receipt remove(Member member) {
         catchUp();

@@ -115,7 +115,7 @@ public final class Feeds {
         return shared;
     }
 
-    /** Returns the feeds that have a client id. There are several only if somebody has searched for a collision. */
+    /** Returns the feeds that have a client id. There are several only if a writer has searched for a collision. */
     public List<Feed> withClient(long client) {
         return byClient.getOrDefault(client, List.of());
     }
