@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tombstones {
     private final StructStore ids = new StructStore(0);
-    private final Map<Update, List<Struct>> structs = new IdentityHashMap<>();
+    private final IdentityHashMap<Update, List<Struct>> structs = new IdentityHashMap<>();
     private final Map<Long, NavigableMap<Long, Item>> items = new HashMap<>();
     private final Set<Item> needed = Collections.newSetFromMap(new IdentityHashMap<>());
 

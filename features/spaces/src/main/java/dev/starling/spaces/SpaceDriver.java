@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -182,6 +183,10 @@ final class SpaceDriver {
         wake();
     }
 
+    private Pending<Boolean> nextChange() {
+        return Objects.requireNonNull(changed.get());
+    }
+
     private void wake() {
         changed.getAndSet(host.pending()).complete(true);
         watchers.forEach(Runnable::run);
@@ -236,7 +241,7 @@ final class SpaceDriver {
     boolean await(BooleanSupplier condition, Duration timeout) {
         long startNs = nowNs();
         while (true) {
-            Pending<Boolean> next = changed.get();
+            Pending<Boolean> next = nextChange();
             if (read(condition::getAsBoolean)) {
                 return true;
             }
@@ -260,22 +265,23 @@ final class SpaceDriver {
                 },
                 change -> 0,
                 closed -> watchers.remove(watcher.get()));
-        watcher.set(() -> {
+        Runnable onChange = () -> {
             if (ended) {
                 inbox.close();
             } else if (queued.compareAndSet(false, true)) {
                 inbox.put(true);
             }
-        });
-        watchers.add(watcher.get());
-        watcher.get().run();
+        };
+        watcher.set(onChange);
+        watchers.add(onChange);
+        onChange.run();
         return inbox;
     }
 
     private void work() {
         try {
             while (!ended) {
-                Pending<Boolean> next = changed.get();
+                Pending<Boolean> next = nextChange();
                 long waitNs = step() - nowNs();
                 if (waitNs > 0) {
                     var unused = next.await(Duration.ofNanos(Math.min(waitNs, LONGEST_WAIT.toNanos())));

@@ -128,7 +128,7 @@ public final class Spaces {
         synchronized (spaces) {
             shared = spaces.computeIfAbsent(id, any -> own);
         }
-        if (shared == own) {
+        if (shared.equals(own)) {
             try {
                 long bytesMax = Math.min(quota, InternalHost.of(host).budgets().heapBytes() / HEAP_PARTS);
                 Space space = new Space(new SpaceDriver(peer, opener, id, bytesMax, this::report));

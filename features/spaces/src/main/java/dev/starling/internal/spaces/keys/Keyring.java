@@ -165,7 +165,7 @@ public final class Keyring {
             if (seat.role() != Role.KEEPER) {
                 box(key, seat)
                         .filter(box -> existing.stream()
-                                .noneMatch(some -> box.equals(some.boxes().get(seat.id()))))
+                                .noneMatch(some -> box.equals(some.boxes().getOrDefault(seat.id(), Bytes.EMPTY))))
                         .ifPresent(box -> newBoxes.put(seat.id(), box));
             }
         }

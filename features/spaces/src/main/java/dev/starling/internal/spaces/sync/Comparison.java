@@ -43,13 +43,13 @@ final class Comparison {
             if (depth == 0) {
                 return items;
             }
-            boolean last = prefix + 1 == 1L << depth * DIGIT_BITS;
+            boolean last = prefix + 1 == 1L << (depth * DIGIT_BITS);
             return last ? items.tailMap(bound(prefix)) : items.subMap(bound(prefix), bound(prefix + 1));
         }
 
         private Bytes bound(long digits) {
             return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
-                    .putLong(digits << Long.SIZE - depth * DIGIT_BITS)
+                    .putLong(digits << (Long.SIZE - depth * DIGIT_BITS))
                     .array());
         }
     }
@@ -182,7 +182,8 @@ final class Comparison {
     private static Range readRange(ByteReader in) {
         Range range = new Range(in.u8(), in.varUint());
         Wire.require(
-                range.depth() <= DEPTH_MAX && range.prefix() < 1L << range.depth() * DIGIT_BITS, "a range is invalid");
+                range.depth() <= DEPTH_MAX && range.prefix() < 1L << (range.depth() * DIGIT_BITS),
+                "a range is invalid");
         return range;
     }
 
