@@ -68,9 +68,15 @@ final class RoomHomeTest extends RoomFixture {
         String link = first.report("page").get("url").asString();
         assertThat(link).matches("https://192.168.7.2:8800/pantry#[a-z2-7]{26}");
 
-        Page guest = open("about:blank");
+        // WebDriver BiDi does not report WebSockets.
+        String logging = "window.WebSocket = class extends WebSocket { logged = console.debug(this.url) }";
+        Page guest = open("about:blank", logging);
         List<String> sockets = new CopyOnWriteArrayList<>();
-        guest.onWebSocket(socket -> sockets.add(socket.url()));
+        guest.onConsoleMessage(message -> {
+            if (message.type().equals("debug")) {
+                sockets.add(message.text());
+            }
+        });
         guest.navigate(link.replace("https:", "http:"), new Page.NavigateOptions().setWaitUntil(WaitUntilState.COMMIT));
         guest.waitForURL(link);
         guest.fill("#text", "flour");
