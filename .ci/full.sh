@@ -56,7 +56,8 @@ step sample 110 1200 "${sampled[@]}" switches
 
 part features
 step middle 190 1200 "${seeds[@]}" "$middle,!${machines//,/,!}"
-step last 190 1200 "${seeds[@]}" "$last,!${machines//,/,!}"
+step last 190 1200 "${seeds[@]}" "$last,!${machines//,/,!},!Space*Test"
+step spaces 190 1200 "${seeds[@]}" 'Space*Test'
 
 part machines
 step fresh-seeds 190 1200 "${seeds[@]}" "$machines"
