@@ -31,6 +31,11 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-spaces</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
