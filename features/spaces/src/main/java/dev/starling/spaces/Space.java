@@ -146,7 +146,7 @@ public final class Space implements Predicate<PeerId> {
     }
 
     /**
-     * Adds a listener for changes that are taken back after this device has shown them. It runs on a handler thread. Without a listener,
+     * Adds a listener for changes that are taken back, or that arrive too late to count. It runs on a handler thread. Without a listener,
      * {@link Spaces#onProblem} reports them.
      */
     public Subscription onWithdrawal(Consumer<? super Withdrawal> listener) {

@@ -3,7 +3,7 @@ package dev.starling.spaces;
 import java.util.List;
 
 /**
- * Changes that this replica has shown and has now taken back, usually because their author had been removed or demoted before the remover saw
+ * Changes that this replica has taken back or has received too late, usually because their author had been removed or demoted before the remover saw
  * them. They stay stored, and {@link Space#restoreChanges} makes them valid again.
  *
  * @param changes the number of transactions

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * document needs it. This class is not thread-safe.
  */
 public final class Contents {
-    /** Commits of one seat that were valid for this replica, and no longer are. */
+    /** Commits of one seat that have just become withdrawn, or have arrived as such. */
     public record Withdrawal(Bytes seat, int commits, SortedSet<String> documents) {}
 
     /** One open document's place in its commits. */
@@ -156,12 +156,17 @@ public final class Contents {
 
     /** Reads what the replica has gained. */
     public void update() {
+        boolean loading = roster == null;
         Collection<Feed> feeds = replica.takeGrown();
         if (roster != replica.roster()) {
             roster = replica.roster();
             feeds = replica.feeds().all();
         }
         feeds.forEach(feed -> update(Feed.clientOf(feed.id())));
+        if (loading) {
+            // An earlier run has reported the stored ones.
+            withdrawals.clear();
+        }
     }
 
     private void update(long client) {
@@ -180,7 +185,9 @@ public final class Contents {
             invalidate(reader, wereValid - validity.length());
         }
         reader.valid = validity.length();
+        int firstUnreported = Math.max(reader.read, reader.valid);
         readCommits(reader);
+        report(reader, reader.read - firstUnreported);
     }
 
     private Feed ownerOf(long client) {
@@ -209,6 +216,10 @@ public final class Contents {
         own.restart();
         reader.documents.forEach(name -> logOf(name).generation++);
         changed.addAll(reader.documents);
+        report(reader, withdrawn);
+    }
+
+    private void report(Reader reader, int withdrawn) {
         if (withdrawn > 0) {
             withdrawals.add(new Withdrawal(reader.feed.header().seat(), withdrawn, new TreeSet<>(reader.documents)));
         }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
+import dev.starling.document.SharedText;
 import dev.starling.internal.spaces.acts.Act;
 import dev.starling.internal.spaces.acts.Body;
 import dev.starling.internal.spaces.acts.Grant;
@@ -132,7 +133,7 @@ class CommitsTest {
             assertThat(device.document().map("prices").get("tea")).isEqualTo(1L);
         }
         assertThat(bob.contents.takeWithdrawals()).singleElement().matches(withdrawal -> withdrawal.commits() == 1);
-        assertThat(ann.contents.takeWithdrawals()).isEmpty();
+        assertThat(ann.contents.takeWithdrawals()).hasSize(1);
     }
 
     @Test
@@ -150,6 +151,23 @@ class CommitsTest {
 
         assertThat(ann.text()).isEqualTo("offline");
         assertThat(ann.roleOf(bob)).isEmpty();
+    }
+
+    @Test
+    void edits_inside_a_withdrawn_type_return_when_its_commit_is_restored() {
+        Device eve = ann.admit("eve", WRITER);
+        Device.settle(ann, bob, eve);
+        Bytes seat = eve.seat();
+        ann.remove(eve);
+        eve.edit(document -> document.map("pages").set("trip", new SharedText("")));
+        eve.meet(bob);
+        bob.edit(document -> ((SharedText) document.map("pages").get("trip")).insert(0, "by bob"));
+        ann.meet(bob);
+        assertThat(ann.document().map("pages").get("trip")).isNull();
+
+        ann.administration.restoreCommits(seat);
+
+        assertThat(ann.document().map("pages").get("trip")).hasToString("by bob");
     }
 
     @Test
