@@ -11,12 +11,6 @@ import java.util.Optional;
  * @param content a Yjs update in format 1, or the presence of a signal
  */
 public record Change(String document, Bytes content) {
-    /** The first byte of a commit that uses the key of the previous one. */
-    static final byte SAME_KEY = 0;
-
-    /** The first byte of a commit that continues with the id of its key. */
-    static final byte OTHER_KEY = 1;
-
     byte[] encode() {
         return Wire.encode(out -> {
                     out.string(document);

@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.documents.sync.AuthoredUpdates.Update;
 import dev.starling.internal.documents.sync.CommitLog;
 import dev.starling.internal.spaces.acts.Roster;
-import dev.starling.internal.spaces.acts.Wire;
 import dev.starling.internal.spaces.feeds.Branch;
+import dev.starling.internal.spaces.feeds.CommitHeader;
 import dev.starling.internal.spaces.feeds.Feed;
 import dev.starling.internal.spaces.keys.Seal;
 import dev.starling.internal.spaces.sync.Replica;
@@ -93,7 +93,7 @@ public final class Contents {
 
         Optional<Change> open() {
             Bytes sealed = reader.branch.commit(index);
-            return seal.open(index, sealed, sealed.at(0) == Change.OTHER_KEY ? 1 + Wire.ID_BYTES : 1)
+            return CommitHeader.of(sealed).flatMap(header -> seal.open(index, sealed, header.length()))
                     .flatMap(Change::decode);
         }
     }
@@ -251,11 +251,11 @@ public final class Contents {
     }
 
     private boolean switchKey(Reader reader) {
-        Bytes commit = reader.branch.commit(reader.read);
-        if (commit.length() <= Wire.ID_BYTES || commit.at(0) != Change.OTHER_KEY) {
+        Optional<Bytes> id = CommitHeader.of(reader.branch.commit(reader.read)).flatMap(CommitHeader::key);
+        if (id.isEmpty()) {
             return true;
         }
-        Optional<Bytes> key = replica.keyring().key(commit.slice(1, 1 + Wire.ID_BYTES));
+        Optional<Bytes> key = replica.keyring().key(id.get());
         if (key.isPresent()) {
             if (reader.seal != null) {
                 reader.seal.release();

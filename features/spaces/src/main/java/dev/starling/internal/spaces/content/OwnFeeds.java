@@ -5,6 +5,7 @@ import dev.starling.internal.spaces.acts.Grant;
 import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.acts.Roster;
 import dev.starling.internal.spaces.acts.Wire;
+import dev.starling.internal.spaces.feeds.CommitHeader;
 import dev.starling.internal.spaces.feeds.Feed;
 import dev.starling.internal.spaces.feeds.FeedHeader;
 import dev.starling.internal.spaces.feeds.Segment;
@@ -55,10 +56,9 @@ public final class OwnFeeds {
         /** Adds a commit. If this device has lost its seat since {@link #prepare}, the commit will count as withdrawn. */
         public void append(Change change) {
             prepare();
-            Bytes prefix = Bytes.of(Change.SAME_KEY);
+            Bytes prefix = new CommitHeader(seal == null ? Optional.of(key) : Optional.empty(), Reference.pinsIn(change.content())).encode();
             if (seal == null) {
                 seal = new Seal(replica.keyring().key(key).orElseThrow(), id);
-                prefix = Bytes.concat(Bytes.of(Change.OTHER_KEY), key);
             }
             Bytes commit = seal.seal(signed.length() + unsigned.size(), prefix, change.encode(), replica.random());
             long bytes = Segment.weightOf(List.of(commit));

@@ -39,12 +39,18 @@ public final class Feeds {
 
     private final Map<Long, List<Feed>> byClient = new HashMap<>();
 
+    private final Pins pins = new Pins();
+
     public Feeds(ActLog log) {
         this.log = log;
     }
 
     public Collection<Feed> all() {
         return Collections.unmodifiableCollection(feeds.values());
+    }
+
+    public Pins pins() {
+        return pins;
     }
 
     public Optional<Feed> find(Bytes id) {
@@ -95,6 +101,7 @@ public final class Feeds {
         }
         Segment added = new Segment(header, base.head(), commits, segment.signature());
         base.append(commits, hashes.subList(known, hashes.size()), segment.signature());
+        commits.forEach(commit -> CommitHeader.pinsOf(commit).forEach(pins::add));
         if (feeds.putIfAbsent(id, feed) == null) {
             byClient.computeIfAbsent(Feed.clientOf(id), any -> new ArrayList<>(1))
                     .add(feed);
