@@ -26,6 +26,7 @@ nav:
       - docs/tutorials/offline-delivery.md
       - docs/how-to/documents.md
       - docs/how-to/spaces.md
+      - docs/how-to/space-files.md
       - docs/how-to/webrtc.md
       - docs/concepts/threading.md
       - docs/how-to/shutdown-and-cancellation.md

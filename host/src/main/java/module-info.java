@@ -23,6 +23,7 @@ module dev.starling.host {
             dev.starling.services,
             dev.starling.simulator,
             dev.starling.sockets,
+            dev.starling.spaces,
             dev.starling.transfer,
             dev.starling.tunnels,
             dev.starling.webrtc;

@@ -8,6 +8,7 @@ module dev.starling.store {
             dev.starling.ipfs,
             dev.starling.programs,
             dev.starling.sockets,
+            dev.starling.spaces,
             dev.starling.torrent,
             dev.starling.transfer,
             dev.starling.tunnels;

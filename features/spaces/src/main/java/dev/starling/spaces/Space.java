@@ -178,6 +178,13 @@ public final class Space implements Predicate<PeerId> {
         return change(() -> views.seatsEverOf(device).forEach(administration::restoreCommits));
     }
 
+    // ---- files
+
+    /** Returns the files to which the documents can refer. */
+    public Blobs blobs() {
+        return new Blobs(driver.files);
+    }
+
     // ---- receipts
 
     /** Returns a receipt for everything that this replica has now. */

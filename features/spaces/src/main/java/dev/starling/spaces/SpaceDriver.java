@@ -58,6 +58,7 @@ final class SpaceDriver {
     final Contents contents;
     final SpaceLinks links;
     final SpaceDocuments documents;
+    final SpaceFiles files;
     private final @Nullable SpaceStore store;
 
     /** Completed and replaced at each change, for which threads wait. */
@@ -75,7 +76,8 @@ final class SpaceDriver {
     private volatile boolean ended;
 
     /** Loads the space from the peer's store, which blocks. */
-    SpaceDriver(Peer peer, CommitDocuments.Opener opener, Bytes id, long bytesMax, Consumer<String> problems) {
+    SpaceDriver(
+            Peer peer, CommitDocuments.Opener opener, Bytes id, long bytesMax, long quota, Consumer<String> problems) {
         this.peer = peer;
         this.problems = problems;
         host = ProtocolHost.of(peer);
@@ -86,16 +88,21 @@ final class SpaceDriver {
         contents = new Contents(replica, own);
         links = new SpaceLinks(this);
         documents = new SpaceDocuments(this, opener);
+        files = new SpaceFiles(this, quota);
         store = host.store()
                 .map(present -> new SpaceStore(present, this, replica))
                 .orElse(null);
         if (store != null) {
-            store.load(this::report);
+            store.load(problem -> {
+                files.distrustJournal();
+                report(problem);
+            });
         }
     }
 
     void start() {
         change(() -> {});
+        files.start();
         InternalHost.of(host).linger().add(this, "change", " of a space", new Backlog());
         host.spawn("space " + shortId(), this::work);
     }
@@ -209,6 +216,7 @@ final class SpaceDriver {
         if (store != null) {
             store.save();
         }
+        files.settle();
         contents.update();
         contents.takeWithdrawals().forEach(withdrawals);
         if (roster != replica.roster()) {
@@ -314,7 +322,7 @@ final class SpaceDriver {
             return Math.min(maintenanceNs, store == null ? Env.NEVER : store.deadlineNs());
         });
         documents.refresh();
-        return Math.min(deadlineNs, links.call(now));
+        return Math.min(Math.min(deadlineNs, files.step(now)), links.call(now));
     }
 
     // ---- receipts
@@ -331,6 +339,7 @@ final class SpaceDriver {
         for (Bytes device : links.holders(mark)) {
             replica.roster()
                     .seatOf(device)
+                    .filter(seat -> seat.role() != Role.KEEPER || files.supplier.hasFiles(device, mark))
                     .ifPresent(seat -> (seat.role() == Role.KEEPER ? keepers : devices).add(peerOf(device)));
         }
         return new Receipt.Progress(

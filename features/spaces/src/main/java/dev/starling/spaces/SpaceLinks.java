@@ -108,6 +108,10 @@ final class SpaceLinks {
 
     /** Opens a stream to a device, and names the space. */
     Stream open(Bytes device) {
+        return open(device, Spaces.PROTOCOL);
+    }
+
+    Stream open(Bytes device, String protocol) {
         PeerId id = SpaceDriver.peerOf(device);
         List<Multiaddr> addresses = driver.read(() -> addressesOf(device));
         if (!addresses.isEmpty()) {
@@ -117,7 +121,7 @@ final class SpaceLinks {
                 // The search by id follows.
             }
         }
-        Stream stream = driver.peer().open(id, CALL_TIMEOUT, Spaces.PROTOCOL);
+        Stream stream = driver.peer().open(id, CALL_TIMEOUT, protocol);
         stream.write(replica.log().space().backingArray());
         return stream;
     }

@@ -39,8 +39,12 @@ final class SpaceStore {
         this.store = store;
         this.driver = driver;
         this.replica = replica;
-        name = "space-" + replica.log().space().hex().substring(0, 26);
+        name = nameOf(replica);
         journal = InternalProtocolStore.of(store.protocolStore(name)).journal();
+    }
+
+    static String nameOf(Replica replica) {
+        return "space-" + replica.log().space().hex().substring(0, 26);
     }
 
     /** Reads the journal. It blocks, and runs before any other thread has the space. */

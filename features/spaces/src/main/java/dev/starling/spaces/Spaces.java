@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -114,6 +115,7 @@ public final class Spaces {
             index.load(this::report, this::open);
             InternalHost.of(host).inFlight().ignore(PROTOCOL);
             peer.handle(PROTOCOL, this::serve);
+            peer.handle(FileProtocol.ID, this::serveFiles);
             loaded.complete(true);
         } catch (RuntimeException failed) {
             loaded.completeExceptionally(failed);
@@ -131,7 +133,7 @@ public final class Spaces {
         if (shared.equals(own)) {
             try {
                 long bytesMax = Math.min(quota, InternalHost.of(host).budgets().heapBytes() / HEAP_PARTS);
-                Space space = new Space(new SpaceDriver(peer, opener, id, bytesMax, this::report));
+                Space space = new Space(new SpaceDriver(peer, opener, id, bytesMax, quota, this::report));
                 running.add(space);
                 space.driver.start();
                 own.complete(space);
@@ -213,6 +215,9 @@ public final class Spaces {
      */
     public void delete(Space space) {
         space.driver.requireRead();
+        if (running.contains(space)) {
+            space.driver.files.delete();
+        }
         discard(space);
         Pending<Boolean> durable = host.pending();
         host.store().ifPresentOrElse(store -> store.whenDurable(durable::complete), () -> durable.complete(true));
@@ -244,7 +249,7 @@ public final class Spaces {
      * {@linkplain Space#addKeeper added} it, and from then on serves all members. It keeps the spaces that it has, whatever the condition is later.
      *
      * @param from decides on a handler thread whether a peer may bring a new space
-     * @param bytesMax the quota of each new space; a quarter of the heap is the limit in any case
+     * @param bytesMax the quota of each new space, with its files; its commits take at most a quarter of the heap
      * @throws IllegalArgumentException if the quota is not positive
      */
     public Spaces keep(Predicate<? super PeerId> from, long bytesMax) {
@@ -282,6 +287,23 @@ public final class Spaces {
         } catch (PeerException gone) {
             // The caller tries again.
         }
+    }
+
+    private void serveFiles(Stream stream) {
+        stream.timeout(SpaceLinks.CALL_TIMEOUT);
+        try {
+            Bytes id = Bytes.wrap(stream.readExactly(Wire.ID_BYTES));
+            Optional<Bytes> device = SpaceDriver.deviceOf(stream.connection().remote());
+            for (Space space : running) {
+                if (device.isPresent() && space.driver.replica.log().space().equals(id)) {
+                    space.driver.files.server.serve(stream, device.get());
+                    return;
+                }
+            }
+        } catch (PeerException refusedOrGone) {
+            // The caller turns to another member.
+        }
+        stream.reset();
     }
 
     /**

@@ -130,6 +130,8 @@ record Exemption(String name, Forbidden forbidden, String reason) {
             socketTypes("http.JdkExchange"),
             socketTypes("ipfs.ContentChannel"),
             socketTypes("ipfs.Ipfs"),
+            socketTypes("spaces.Blob"),
+            socketTypes("spaces.BlobChannel"),
             counts("Resources"),
             counts("ConnectionScope"),
             counts("StreamScope"),

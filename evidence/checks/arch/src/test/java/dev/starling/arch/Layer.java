@@ -33,7 +33,7 @@ enum Layer {
     /** The host, and the features' code for both worlds. */
     PEER("""
             peer datagram dht reach resumable topics internal.host internal.groups
-            documents internal.documents.commits spaces transfer internal.transfer ipfs internal.ipfs net.torrent.TorrentSource internal.torrent.client
+            documents internal.documents.commits transfer internal.transfer ipfs internal.ipfs net.torrent.TorrentSource internal.torrent.client
             webrtc internal.webrtc
             """),
     SERVICES("http rpc sockets internal.services", "tools.jackson.core", "javax.net", "com.sun.net.httpserver"),
@@ -43,6 +43,8 @@ enum Layer {
             transfer.DownloadFolder internal.transfer.disk internal.transfer.web
             internal.documents.web internal.ipfs.disk internal.ipfs.gateway internal.torrent.disk internal.torrent.access node.control
             """, "*"),
+    /** The API and the driver of spaces, which run in both worlds, and also read and write the files that a user names. */
+    SPACES("spaces"),
     SEED("seed internal.seed"),
     SIM("sim internal.simulator lab.crowd"),
     TRACE("testbed.trace", "*"),
@@ -89,9 +91,10 @@ enum Layer {
             case OVERLAYS, PEER -> EnumSet.of(PROTOCOLS, CORE);
             case PLATFORM -> EnumSet.of(PEER);
             case NET -> EnumSet.of(PLATFORM, PEER, PROTOCOLS, CORE);
+            case SPACES -> EnumSet.of(NET, PEER, PROTOCOLS, CORE);
             case SIM, MICROMETER, SERVICES -> EnumSet.of(PEER, PROTOCOLS, CORE);
             case PROGRAMS -> EnumSet.of(PEER, OVERLAYS, COMPUTE, PROTOCOLS, CORE);
-            case NODE -> EnumSet.of(PLATFORM, NET, PROGRAMS, COMPUTE, PEER, PROTOCOLS, CORE);
+            case NODE -> EnumSet.of(PLATFORM, SPACES, NET, PROGRAMS, COMPUTE, PEER, PROTOCOLS, CORE);
             case SEED -> EnumSet.of(PLATFORM, NET, PEER, PROTOCOLS, CORE);
             case JUNIT -> EnumSet.of(PLATFORM, INSPECTOR, SEED, SIM, PEER, PROTOCOLS, CORE);
             case INSPECTOR -> EnumSet.of(NET, SIM, PEER, PROTOCOLS, CORE);

@@ -20,6 +20,7 @@ final class PurityTest {
     static final Set<Layer> WITHOUT_FILES = EnumSet.complementOf(EnumSet.of(
             Layer.PLATFORM,
             Layer.NET,
+            Layer.SPACES,
             Layer.NODE,
             Layer.LAB,
             Layer.TESTBED,

@@ -3,6 +3,7 @@ package dev.starling.internal.host.spi;
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.store.Journal;
 import dev.starling.internal.host.store.LateLoad;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.ProtocolStore;
 import java.util.List;
@@ -21,6 +22,9 @@ public interface InternalProtocolStore extends ProtocolStore {
 
     /** Returns the journal, which has no size limit. */
     Journal journal();
+
+    /** Returns a thread-safe folder for files that the protocol manages itself. The store neither writes nor restores them. */
+    LogFolder files();
 
     /** Returns whether the store continues without content that it could not read, which must not be taken for absent. */
     boolean isIncomplete();

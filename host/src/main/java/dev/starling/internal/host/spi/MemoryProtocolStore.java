@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.host.store.FileJournal;
 import dev.starling.internal.host.store.Journal;
 import dev.starling.internal.host.store.LateLoad;
+import dev.starling.internal.host.store.LogFolder;
 import dev.starling.internal.host.store.MemoryFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +19,7 @@ public final class MemoryProtocolStore implements InternalProtocolStore {
 
     private final SequencedSet<Bytes> records = new LinkedHashSet<>();
     private final FileJournal journal = new FileJournal(new MemoryFolder(), this::writeJournal, warning -> {});
+    private final LogFolder files = new MemoryFolder();
     private int bytes;
     private Bytes blob = Bytes.EMPTY;
 
@@ -52,6 +54,11 @@ public final class MemoryProtocolStore implements InternalProtocolStore {
     @Override
     public Journal journal() {
         return journal;
+    }
+
+    @Override
+    public LogFolder files() {
+        return files;
     }
 
     @Override

@@ -54,6 +54,11 @@ public interface LogFolder {
     /** Deletes the empty folder. {@link #open} creates it again. */
     default void remove() throws IOException {}
 
+    /** Returns a thread-safe subfolder whose owner notices by itself when files are removed. The default suits a folder in memory. */
+    default LogFolder subfolder(String name) {
+        return new MemoryFolder();
+    }
+
     /** Returns the folder's path for messages. */
     String path();
 

@@ -8,12 +8,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A folder in memory, in which each write is durable at once. Not thread-safe. */
+/** A folder in memory, in which each write is durable at once. This class is thread-safe. */
 public final class MemoryFolder implements LogFolder {
     private final NavigableMap<String, MemoryFile> files = new TreeMap<>();
 
     @Override
-    public SortedSet<String> names() {
+    public synchronized SortedSet<String> names() {
         return new TreeSet<>(files.keySet());
     }
 
@@ -31,29 +31,27 @@ public final class MemoryFolder implements LogFolder {
     }
 
     @Override
-    public byte[] read(String name, long position, int count) throws NoSuchFileException {
-        MemoryFile file = existing(name);
-        return Arrays.copyOfRange(
-                file.content, (int) Math.min(position, file.size), (int) Math.min(position + count, file.size));
+    public synchronized byte[] read(String name, long position, int count) throws NoSuchFileException {
+        return existing(name).read(position, count);
     }
 
     @Override
-    public long size(String name) throws NoSuchFileException {
-        return existing(name).size;
+    public synchronized long size(String name) throws NoSuchFileException {
+        return existing(name).size();
     }
 
     @Override
-    public LogFile open(String name) {
+    public synchronized LogFile open(String name) {
         return files.computeIfAbsent(name, key -> new MemoryFile());
     }
 
     @Override
-    public void delete(String name) {
+    public synchronized void delete(String name) {
         files.remove(name);
     }
 
     @Override
-    public void rename(String from, String to) throws NoSuchFileException {
+    public synchronized void rename(String from, String to) throws NoSuchFileException {
         files.put(to, existing(from));
         files.remove(from);
     }
@@ -70,8 +68,16 @@ public final class MemoryFolder implements LogFolder {
         private byte[] content = new byte[0];
         private int size;
 
+        synchronized int size() {
+            return size;
+        }
+
+        synchronized byte[] read(long position, int count) {
+            return Arrays.copyOfRange(content, (int) Math.min(position, size), (int) Math.min(position + count, size));
+        }
+
         @Override
-        public void write(ByteBuffer bytes, long position) {
+        public synchronized void write(ByteBuffer bytes, long position) {
             int end = Math.toIntExact(position + bytes.remaining());
             if (end > content.length) {
                 content = Arrays.copyOf(content, Math.max(end, size + size / 2));
@@ -81,7 +87,7 @@ public final class MemoryFolder implements LogFolder {
         }
 
         @Override
-        public void truncate(long length) {
+        public synchronized void truncate(long length) {
             if (length < size) {
                 size = (int) length;
                 content = Arrays.copyOf(content, size);

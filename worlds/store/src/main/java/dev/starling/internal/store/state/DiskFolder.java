@@ -71,6 +71,12 @@ public final class DiskFolder implements LogFolder {
         return new DiskFolder(root.resolve(name), origin, watch, ownerOnly);
     }
 
+    @Override
+    public LogFolder subfolder(String name) {
+        // A watch that is never started tracks nothing, however many files there are.
+        return new DiskFolder(root.resolve(name), origin, new RemovalWatch(), ownerOnly);
+    }
+
     /** A disk that has been connected again may have another device number, but it still has the lock file. */
     private void requireDisk() throws IOException {
         if (origin == null || Files.exists(origin.folder().resolve(FolderLock.NAME))) {

@@ -32,6 +32,7 @@ final class FolderProtocolStore implements InternalProtocolStore {
     private static final SegmentLog.Limits LIMITS = new SegmentLog.Limits(1 << 20, 8);
 
     private final LogFolder folder;
+    private final LogFolder files;
     private final AtomicFile file;
     private final FileJournal journal;
     private final RetriedRead<Bytes> blobRead;
@@ -68,6 +69,7 @@ final class FolderProtocolStore implements InternalProtocolStore {
     FolderProtocolStore(LogFolder folder, Runnable changed) {
         this.folder = folder;
         this.changed = changed;
+        files = folder.subfolder("files");
         file = new AtomicFile(folder, WHOLE);
         journal = new FileJournal(folder, changed, warning -> laterWarnings.accept(warning));
         blobRead = new RetriedRead<>(() -> readWhole(laterWarnings));
@@ -162,6 +164,11 @@ final class FolderProtocolStore implements InternalProtocolStore {
     @Override
     public Journal journal() {
         return journal;
+    }
+
+    @Override
+    public LogFolder files() {
+        return files;
     }
 
     @Override
