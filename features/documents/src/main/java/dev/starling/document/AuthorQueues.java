@@ -23,6 +23,10 @@ final class AuthorQueues implements AuthoredUpdates {
     /** The waiting clients, by the client and the clock that they wait for. */
     private final Map<Long, NavigableMap<Long, List<Long>>> waiting = new HashMap<>();
 
+    private final Deque<Update> snapshots = new ArrayDeque<>();
+    /** The clock up to which the applied snapshots contain each client. */
+    private final Map<Long, Long> contained = new HashMap<>();
+
     private @Nullable RuntimeException observerFailure;
 
     AuthorQueues(Document document, List<Update> history) {
@@ -41,6 +45,10 @@ final class AuthorQueues implements AuthoredUpdates {
     }
 
     private void enqueue(Update update) {
+        if (update.client() == SNAPSHOT) {
+            snapshots.add(update);
+            return;
+        }
         Deque<Update> queue = queues.computeIfAbsent(update.client(), any -> new ArrayDeque<>());
         if (queue.isEmpty()) {
             ready.add(update.client());
@@ -50,9 +58,14 @@ final class AuthorQueues implements AuthoredUpdates {
 
     @Override
     public void apply(Runnable onDropped) {
-        // Local edits may have supplied an id, but only to an author that has guessed it.
-        List.copyOf(waiting.keySet()).forEach(this::release);
         observerFailure = null;
+        for (; !snapshots.isEmpty(); snapshots.remove()) {
+            if (attempt(snapshots.element()) == Outcome.DROPPED) {
+                onDropped.run();
+            }
+        }
+        // Snapshots and local edits may have supplied an id, the latter only to an author that has guessed it.
+        List.copyOf(waiting.keySet()).forEach(this::release);
         while (!ready.isEmpty()) {
             long client = ready.element();
             Deque<Update> queue = Objects.requireNonNull(queues.get(client));
@@ -77,6 +90,11 @@ final class AuthorQueues implements AuthoredUpdates {
         }
     }
 
+    @Override
+    public List<Update> waiting() {
+        return queues.values().stream().map(Deque::element).toList();
+    }
+
     private enum Outcome {
         APPLIED,
         DROPPED,
@@ -86,11 +104,16 @@ final class AuthorQueues implements AuthoredUpdates {
     private Outcome attempt(Update update) {
         try {
             DecodedUpdate decoded = DecodedUpdate.read(update.content().backingArray(), document.store());
+            if (update.client() == SNAPSHOT) {
+                document.apply(decoded, update);
+                noteEnds(decoded, contained);
+                return Outcome.APPLIED;
+            }
             if (!continues(
                     decoded,
                     update.client(),
                     document.store().of(update.client()).nextClock())) {
-                return Outcome.DROPPED;
+                return isInSnapshot(decoded, update.client()) ? Outcome.APPLIED : Outcome.DROPPED;
             }
             StructId missing = decoded.missingDependency();
             if (missing != null) {
@@ -110,6 +133,21 @@ final class AuthorQueues implements AuthoredUpdates {
             observerFailure = observerFailure == null ? fromObserver : observerFailure;
             return Outcome.APPLIED;
         }
+    }
+
+    private boolean isInSnapshot(DecodedUpdate update, long client) {
+        long end = contained.getOrDefault(client, 0L);
+        return update.structs().values().stream()
+                .flatMap(List::stream)
+                .allMatch(struct -> struct.client.id == client && struct.end() <= end);
+    }
+
+    /** Raises each client's clock to the end of its structs in a snapshot. */
+    static void noteEnds(DecodedUpdate snapshot, Map<Long, Long> clocks) {
+        snapshot.structs().values().stream()
+                .filter(row -> !row.isEmpty())
+                .map(List::getLast)
+                .forEach(last -> clocks.merge(last.client.id, last.end(), Math::max));
     }
 
     /** Returns whether an update inserts only under one client id, from a clock onwards and without a gap. */

@@ -1,6 +1,7 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.documents.sync.AuthoredUpdates;
 import dev.starling.internal.documents.sync.AuthoredUpdates.Update;
 import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayDeque;
@@ -36,6 +37,10 @@ final class Tombstones {
         }
         Map<Long, Long> clocks = new HashMap<>();
         Deque<StructId> origins = new ArrayDeque<>();
+        history.stream()
+                .filter(update -> update.client() == AuthoredUpdates.SNAPSHOT)
+                .flatMap(update -> decode(update).stream())
+                .forEach(snapshot -> AuthorQueues.noteEnds(snapshot, clocks));
         for (Update update : history) {
             List<Struct> row = decode(update)
                     .filter(decoded ->

@@ -140,7 +140,7 @@ final class Joining {
             case WITHDRAWN -> "has been withdrawn, or its inviter has been removed";
             case USED_UP -> "has been used already";
             case REMOVED -> "has admitted this device before, which has since been removed";
-            case UNKNOWN, FULL, MALFORMED -> null;
+            case UNKNOWN, FULL, MALFORMED, RESET -> null;
         };
         if (ended != null) {
             return new PeerException(PeerException.Code.NOT_FOUND, "the invitation " + ended + "; ask for a new one");

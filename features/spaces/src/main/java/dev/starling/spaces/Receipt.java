@@ -15,7 +15,8 @@ public final class Receipt {
      *
      * @param saved whether they are on this device's disk
      * @param keepers the keepers that have confirmed them to this device, and also have each file in them that this device has added
-     * @param devices the other devices of persons that have confirmed them to this device; these may lack the files
+     * @param devices the other devices of persons that have confirmed them to this device, or to a keeper or member that it has met
+     *     since; these may lack the files
      */
     public record Progress(boolean saved, Set<PeerId> keepers, Set<PeerId> devices) {
         /** Returns whether a keeper has the changes, so that they reach the others even if this device goes offline. */

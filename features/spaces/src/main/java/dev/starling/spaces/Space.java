@@ -129,7 +129,10 @@ public final class Space implements Predicate<PeerId> {
         return authorOf(CRDT.clientOf(text, index));
     }
 
-    /** Returns who has made a change that an observer of a shared type has received, or empty if this device has just made it. */
+    /**
+     * Returns who has made a change that an observer of a shared type has received, or empty if this device has just made it.
+     * It is also empty if the change has arrived within a snapshot, which may have several authors; the other methods still name those.
+     */
     public Optional<Author> authorOf(Change change) {
         return change.origin() instanceof AuthoredUpdates.Update update
                 ? authorOf(OptionalLong.of(update.client()))
@@ -183,6 +186,28 @@ public final class Space implements Predicate<PeerId> {
     /** Returns the files to which the documents can refer. */
     public Blobs blobs() {
         return new Blobs(driver.files);
+    }
+    // ---- compaction
+
+    /**
+     * Replaces the history of all documents by their present states, and so erases deleted content and the files without a reference on every
+     * replica. Administrators' devices also do that by themselves when it pays. It takes effect once each {@linkplain #compactionAwaits other
+     * device of an administrator} has heard of it. This method blocks while it builds the documents. For administrators.
+     */
+    public Receipt compact() {
+        return driver.compactions.runNow(
+                /* discarding= */ false, () -> administration.require(Role.ADMINISTRATOR, "compact"));
+    }
+
+    /** Like {@link #compact}, and also erases all {@linkplain Withdrawal withdrawn} changes that this device has, so that they cannot be restored. */
+    public Receipt discardWithdrawn() {
+        return driver.compactions.runNow(
+                /* discarding= */ true, () -> administration.require(Role.ADMINISTRATOR, "discard changes"));
+    }
+
+    /** Returns the administrators' devices that a compaction waits for. Remove one that is lost, because no space is freed until then. */
+    public List<PeerId> compactionAwaits() {
+        return driver.compactions.awaited();
     }
 
     // ---- receipts

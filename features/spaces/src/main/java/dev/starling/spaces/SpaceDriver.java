@@ -59,6 +59,7 @@ final class SpaceDriver {
     final SpaceLinks links;
     final SpaceDocuments documents;
     final SpaceFiles files;
+    final SpaceCompactions compactions;
     private final @Nullable SpaceStore store;
 
     /** Completed and replaced at each change, for which threads wait. */
@@ -89,6 +90,7 @@ final class SpaceDriver {
         links = new SpaceLinks(this);
         documents = new SpaceDocuments(this, opener);
         files = new SpaceFiles(this, quota);
+        compactions = new SpaceCompactions(this);
         store = host.store()
                 .map(present -> new SpaceStore(present, this, replica))
                 .orElse(null);
@@ -219,7 +221,7 @@ final class SpaceDriver {
         files.settle();
         contents.update();
         contents.takeWithdrawals().forEach(withdrawals);
-        if (roster != replica.roster()) {
+        if (roster != replica.roster() || (maintenanceNs == Env.NEVER && replica.needsMaintenance())) {
             roster = replica.roster();
             names = null;
             long spread = MAINTENANCE_NS_PER_DEVICE * Math.max(1, roster.seats().size());
@@ -322,14 +324,15 @@ final class SpaceDriver {
             return Math.min(maintenanceNs, store == null ? Env.NEVER : store.deadlineNs());
         });
         documents.refresh();
-        return Math.min(Math.min(deadlineNs, files.step(now)), links.call(now));
+        return Math.min(Math.min(deadlineNs, files.step(now)), Math.min(compactions.step(now), links.call(now)));
     }
 
     // ---- receipts
 
     /** The caller holds the lock. */
     Receipt receipt() {
-        return new Receipt(this, replica.version(), replica.raiseMark());
+        replica.hearsay().follow(replica.raiseMark());
+        return new Receipt(this, replica.version(), replica.mark());
     }
 
     /** The caller holds the lock. */
@@ -341,6 +344,12 @@ final class SpaceDriver {
                     .seatOf(device)
                     .filter(seat -> seat.role() != Role.KEEPER || files.supplier.hasFiles(device, mark))
                     .ifPresent(seat -> (seat.role() == Role.KEEPER ? keepers : devices).add(peerOf(device)));
+        }
+        for (Bytes device : replica.hearsay().holders(mark)) {
+            replica.roster()
+                    .seatOf(device)
+                    .filter(seat -> seat.role() != Role.KEEPER)
+                    .ifPresent(seat -> devices.add(peerOf(device)));
         }
         return new Receipt.Progress(
                 store != null && replica.isDurable(version),

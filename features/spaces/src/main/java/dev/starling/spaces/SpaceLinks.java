@@ -229,6 +229,9 @@ final class SpaceLinks {
         if (session.confirmedMark() > 0) {
             stored.put(session.device(), session.storedMark());
         }
+        if (session.refusal().equals(Optional.of(Refusal.FULL))) {
+            driver.compactions.onNeighbourFull();
+        }
         if (session.refusal().equals(Optional.of(Refusal.FULL)) && reportedFull.add(session.device())) {
             driver.report("exceeds the quota of " + SpaceDriver.peerOf(session.device())
                     + ", so that device lacks the latest changes; raise its quota");

@@ -28,6 +28,7 @@ final class SpaceStore {
 
     private long bytes;
     private long bytesAfterSnapshot;
+    private long prunings;
     private long requested;
     private boolean syncing;
     private boolean failing;
@@ -67,6 +68,9 @@ final class SpaceStore {
         replica.restore(records);
         bytes = sizeOf(records);
         bytesAfterSnapshot = bytes;
+        // Each load applies the compactions again. Only if a crash has prevented the last replacement does that shorten
+        // the journal.
+        prunings = replica.hasSkippedRecords() ? prunings : replica.feeds().prunings();
         if (journal.status().unread()) {
             problems.accept("cannot be read from the disk, so it lacks its content until a further attempt succeeds");
             retryNs = 0;
@@ -78,10 +82,13 @@ final class SpaceStore {
         List<Bytes> records = replica.takeUnsaved();
         bytes += sizeOf(records);
         boolean lost = records.isEmpty() ? journal.status().lost() : !journal.append(records);
-        if (lost || bytes > GROWTH_MAX * Math.max(SMALL_BYTES, bytesAfterSnapshot)) {
+        // Deleted content must leave the disk with a compaction.
+        boolean mustReplace = lost || prunings != replica.feeds().prunings();
+        prunings = replica.feeds().prunings();
+        if (mustReplace || bytes > GROWTH_MAX * Math.max(SMALL_BYTES, bytesAfterSnapshot)) {
             List<Bytes> snapshot = replica.snapshot();
             long size = sizeOf(snapshot);
-            if (lost || size < bytes * 3 / 4) {
+            if (mustReplace || size < bytes * 3 / 4) {
                 journal.replace(snapshot);
                 bytes = size;
             }

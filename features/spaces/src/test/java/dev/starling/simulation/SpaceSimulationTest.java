@@ -35,6 +35,7 @@ class SpaceSimulationTest {
 
     private final List<Node> keepers = new ArrayList<>();
     private int edits;
+    private boolean compacts;
     private boolean removing;
     private boolean removed;
 
@@ -44,6 +45,7 @@ class SpaceSimulationTest {
         if (variety.chooses("a keeper")) {
             keepers.add(simulation.node("box", node -> open(variety, node).keep(anybody -> true, 1 << 24)));
         }
+        compacts = variety.chooses("compactions");
         Node eve = simulation.node("eve", node -> runGuest(simulation, variety, node));
         simulation.node("ben", node -> runGuest(simulation, variety, node));
         simulation.node("ann", node -> runFounder(simulation, variety, node, eve));
@@ -101,6 +103,9 @@ class SpaceSimulationTest {
                 String word = write(node, notes, /* lasts= */ true);
                 if (removed) {
                     secrets.add(word);
+                }
+                if (compacts && edits % 3 == 0) {
+                    space.compact();
                 }
             }
             operations.pause(ofSeconds(3));

@@ -207,6 +207,92 @@ class SpacesTest {
     }
 
     @Test
+    void a_receipt_names_a_device_that_is_never_online_together_with_the_writer() {
+        Machine box = addKeeper(1 << 20);
+        admit(bob, "Bob", READER);
+        bob.host.crash();
+        add(family, "milk");
+        Receipt receipt = family.receipt();
+        world.run(ofMinutes(1));
+        assertThat(receipt.progress()).isEqualTo(new Receipt.Progress(true, Set.of(box.id()), Set.of()));
+
+        ann.host.disconnect(ofMinutes(5));
+        world.run(ofMinutes(2));
+        add(family, "tea");
+        Receipt later = family.receipt();
+        bob.start();
+        world.run(ofMinutes(2));
+        bob.host.crash();
+
+        assertThat(later.await(Receipt.Progress::kept, ofMinutes(20))).isTrue();
+        world.run(ofMinutes(1));
+        assertThat(receipt.progress().devices()).containsExactly(bob.id());
+        assertThat(later.progress().devices()).isEmpty();
+    }
+
+    @Test
+    void a_history_is_compacted_on_every_disk_while_its_document_stays_open() {
+        Machine box = addKeeper(16 << 20);
+        Space joined = admit(bob, "Bob", WRITER);
+        List<String> rebuilt = new ArrayList<>();
+        joined.onRebuild(rebuilt::add);
+        add(joined, "milk");
+        for (int i = 0; i < 30; i++) {
+            String value = "x".repeat(100_000) + i;
+            joined.document("list").edit(document -> document.map("map").set("key", value));
+        }
+        assertThat(joined.awaitSynced(TIMEOUT)).isTrue();
+
+        world.run(ofMinutes(10));
+        add(joined, "tea");
+
+        assertThat(joined.awaitSynced(TIMEOUT)).isTrue();
+        assertThat(List.of(ann.storedBytes(), bob.storedBytes(), box.storedBytes()))
+                .allMatch(bytes -> bytes < 200_000);
+        assertThat(rebuilt).isEmpty();
+        Space restarted = bob.start().list().getFirst();
+        assertThat(items(restarted)).isEqualTo(List.of("milk", "tea"));
+        Author author = restarted
+                .document("list")
+                .withLock(document ->
+                        restarted.authorOf(document.array("items"), 0).orElseThrow());
+        assertThat(author.name()).isEqualTo("Bob");
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void an_open_document_gets_the_changes_that_were_compacted_while_its_device_was_away() {
+        Space joined = admit(bob, "Bob", WRITER);
+        add(joined, "milk");
+        assertThat(joined.awaitSynced(TIMEOUT)).isTrue();
+        bob.host.disconnect(ofMinutes(2));
+        add(family, "tea");
+        family.compact();
+        add(family, "jam");
+        add(joined, "rice");
+        world.run(ofMinutes(2));
+
+        assertThat(joined.awaitSynced(ofMinutes(5))).isTrue();
+        world.run(TIMEOUT);
+        assertThat(items(joined)).hasSize(4).isEqualTo(items(family));
+        assertThatThrownBy(joined::compact).hasMessageContaining("its role is WRITER");
+    }
+
+    @Test
+    void a_compaction_names_the_administrators_device_that_it_waits_for() {
+        admit(bob, "Bob", Role.ADMINISTRATOR);
+        bob.host.crash();
+        add(family, "milk");
+
+        family.compact();
+        assertThat(family.compactionAwaits()).containsExactly(bob.id());
+
+        bob.start();
+        assertThat(world.runUntil(() -> family.compactionAwaits().isEmpty(), ofMinutes(2)))
+                .isTrue();
+    }
+
+    @Test
     void a_code_adds_an_own_device_through_the_seed() {
         String code = ann.run(() -> family.inviteOwnDevice().code());
 

@@ -9,6 +9,8 @@ import java.util.List;
  * One that is invalid or lacks a dependency delays nothing but its author's later updates. Use it like its document: from one thread at a time.
  */
 public interface AuthoredUpdates {
+    /** The client of an update that is trusted to hold a whole state of the document. Such updates are applied before all others. */
+    long SNAPSHOT = 0;
     /**
      * An update in format 1, which is also the origin of its transaction. Those of one client arrive in their order, and its withdrawn ones
      * come last.
@@ -28,4 +30,7 @@ public interface AuthoredUpdates {
      * @throws RuntimeException the first that an observer has thrown, after all updates
      */
     void apply(Runnable onDropped);
+
+    /** Returns the first queued update of each client. */
+    List<Update> waiting();
 }

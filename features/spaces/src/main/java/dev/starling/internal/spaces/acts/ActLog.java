@@ -113,7 +113,14 @@ public final class ActLog {
     private List<Bytes> named(Body body) {
         return switch (body) {
             case Body.Revoke revoke -> revoke.grants().stream().map(Grant::act).toList();
-            case Body.Witness witness -> List.of(witness.join());
+            case Body.Witness witness -> List.of(witness.act());
+            case Body.Compact compact ->
+                Stream.of(
+                                compact.base().stream(),
+                                compact.witnesses().stream(),
+                                compact.covers().stream().flatMap(cover -> Stream.of(cover.seat(), cover.write())))
+                        .flatMap(ids -> ids)
+                        .toList();
             case Body.Rule rule ->
                 Stream.concat(Stream.of(space), rule.upheld().stream()).toList();
             case Body.NewKey key -> named(key.causes(), key.shares());
@@ -200,7 +207,12 @@ public final class ActLog {
                 yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             }
             case Body.Witness witness -> {
-                require(get(witness.join()).body() instanceof Body.Join, "a witness names no guest");
+                Body seen = get(witness.act()).body();
+                require(seen instanceof Body.Join || seen instanceof Body.Compact, "that act needs no witness");
+                yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
+            }
+            case Body.Compact compact -> {
+                checkCompaction(compact);
                 yield new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
             }
             case Body.Name unused -> new Entry(act, index, uses, Set.of(), Bytes.EMPTY);
@@ -209,6 +221,15 @@ public final class ActLog {
             case Body.Join unused -> throw new IllegalArgumentException("a member cannot sign this act");
             case Body.Rule unused -> throw new IllegalArgumentException("a member cannot sign this act");
         };
+    }
+
+    private void checkCompaction(Body.Compact compact) {
+        compact.base().forEach(id -> require(get(id).body() instanceof Body.Compact, "a compaction does not exist"));
+        compact.witnesses().forEach(seat -> get(SEAT.of(seat)));
+        for (Body.Cover cover : compact.covers()) {
+            owned(WRITE.of(cover.write()), get(SEAT.of(cover.seat())).person());
+            require(cover.end().length() > 0, "a compaction covers nothing of a feed");
+        }
     }
 
     private Entry checkPromotion(Act act, Body.Promote promote, List<Grant> uses) {

@@ -52,8 +52,33 @@ public sealed interface Body {
      */
     record Revoke(List<Grant> grants, Set<Bytes> kept, Map<Bytes, List<Position>> cut) implements Body {}
 
-    /** States that the author has seen a {@link Join} in effect. */
-    record Witness(Bytes join) implements Body {}
+    /** States that the author has seen a {@link Join} in effect, or that it agrees to a {@link Compact}. */
+    record Witness(Bytes act) implements Body {}
+
+    /**
+     * Replaces commits and earlier snapshots by snapshots of their documents.
+     *
+     * @param epoch the author's {@link Roster#epoch}
+     * @param base the compactions that the author has applied
+     * @param witnesses the other seats of administrators, which must all agree
+     * @param snapshots the end of each new snapshot's feed
+     * @param replaced the feeds of the snapshots that the new ones contain
+     */
+    record Compact(
+            Bytes epoch,
+            Set<Bytes> base,
+            Set<Bytes> witnesses,
+            List<Cover> covers,
+            Map<Bytes, Position> snapshots,
+            Set<Bytes> replaced)
+            implements Body {}
+
+    /**
+     * The commits of one feed that a compaction replaces. The first three components are the feed's header, which names their author.
+     *
+     * @param key the id of the last commit's key
+     */
+    record Cover(Bytes seat, Bytes write, Bytes nonce, Position end, Optional<Bytes> key) {}
 
     /**
      * Decides disputes with the recovery key. Only the ruling with the highest number counts.

@@ -19,6 +19,7 @@ final class BodyCodec {
     private static final int NAME = 8;
     private static final int NEW_KEY = 9;
     private static final int SHARE_KEY = 10;
+    private static final int COMPACT = 11;
 
     private static final List<Grant.Kind> KINDS = List.of(Grant.Kind.values());
     private static final List<Optional<Role>> ROLES = List.of(
@@ -50,9 +51,10 @@ final class BodyCodec {
                 out.u8(ROLES.indexOf(Optional.of(promote.role())));
             }
             case Body.Revoke revoke -> write(out, revoke);
+            case Body.Compact compact -> write(out, compact);
             case Body.Witness witness -> {
                 out.u8(WITNESS);
-                Wire.write(out, witness.join());
+                Wire.write(out, witness.act());
             }
             case Body.Rule rule -> {
                 out.u8(RULE);
@@ -107,6 +109,22 @@ final class BodyCodec {
         Wire.writeMap(out, revoke.cut(), all -> Wire.writeEach(out, all, position -> Wire.write(out, position)));
     }
 
+    private static void write(ByteWriter out, Body.Compact compact) {
+        out.u8(COMPACT);
+        Wire.write(out, compact.epoch());
+        Wire.writeAll(out, compact.base());
+        Wire.writeAll(out, compact.witnesses());
+        Wire.writeEach(out, compact.covers(), cover -> {
+            Wire.write(out, cover.seat());
+            Wire.write(out, cover.write());
+            Wire.write(out, cover.nonce());
+            Wire.write(out, cover.end());
+            Wire.write(out, cover.key());
+        });
+        Wire.writeMap(out, compact.snapshots(), end -> Wire.write(out, end));
+        Wire.writeAll(out, compact.replaced());
+    }
+
     private static void write(ByteWriter out, Body.Shares shares) {
         Wire.writeMap(out, shares.boxes(), box -> Wire.write(out, box));
         Wire.writeMap(out, shares.links(), link -> Wire.write(out, link));
@@ -133,8 +151,22 @@ final class BodyCodec {
             case NAME -> new Body.Name(Wire.optionalId(in), in.varUint(), Wire.id(in), Wire.bytes(in));
             case NEW_KEY -> new Body.NewKey(Wire.id(in), Wire.id(in), Wire.ids(in), readShares(in));
             case SHARE_KEY -> new Body.ShareKey(Wire.id(in), readShares(in));
+            case COMPACT -> readCompaction(in);
             default -> throw new IllegalArgumentException("an act is of an unknown kind");
         };
+    }
+
+    private static Body.Compact readCompaction(ByteReader in) {
+        return new Body.Compact(
+                Wire.id(in),
+                Wire.ids(in),
+                Wire.ids(in),
+                Wire.list(
+                        in,
+                        () -> new Body.Cover(
+                                Wire.id(in), Wire.id(in), Wire.id(in), Wire.position(in), Wire.optionalId(in))),
+                Wire.map(in, () -> Wire.position(in)),
+                Wire.ids(in));
     }
 
     private static Body.Shares readShares(ByteReader in) {

@@ -164,7 +164,7 @@ public final class Roster {
             }
         });
         for (Entry witness : contested.isEmpty() ? List.<Entry>of() : all(Body.Witness.class)) {
-            Entry guest = log.get(((Body.Witness) witness.body()).join());
+            Entry guest = log.get(((Body.Witness) witness.body()).act());
             if (!late.get(witness.index())
                     && guest.body() instanceof Body.Join join
                     && log.get(join.invitation())
@@ -272,6 +272,15 @@ public final class Roster {
     /** Returns a device's seat. If it has several, this is the first of those with the highest role. */
     public Optional<Seat> seatOf(Bytes device) {
         return Optional.ofNullable(byDevice.get(device));
+    }
+
+    /** Returns one seat of each other device that is an administrator's. */
+    public SortedSet<Bytes> otherAdministrators(Bytes device) {
+        return byDevice.values().stream()
+                .filter(seat ->
+                        seat.role() == Role.ADMINISTRATOR && !seat.device().equals(device))
+                .map(Seat::id)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns whether neither an invitation nor the grants that authorized it have ended. */

@@ -1,12 +1,11 @@
 package dev.starling.internal.spaces.content;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.documents.sync.AuthoredUpdates.Update;
 import dev.starling.internal.documents.sync.CommitLog;
+import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.acts.Roster;
-import dev.starling.internal.spaces.feeds.Branch;
-import dev.starling.internal.spaces.feeds.CommitHeader;
 import dev.starling.internal.spaces.feeds.Feed;
+import dev.starling.internal.spaces.feeds.Feeds;
 import dev.starling.internal.spaces.keys.Seal;
 import dev.starling.internal.spaces.sync.Replica;
 import dev.starling.internal.spaces.sync.Signal;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts a replica's commits by document, and tracks which of them are valid. It keeps no plain text, and decrypts a commit again when a
- * document needs it. This class is not thread-safe.
+ * Sorts a replica's commits and snapshots by document, and tracks which of them are valid. It keeps no plain text, and decrypts a commit again
+ * when a document needs it. This class is not thread-safe.
  */
 public final class Contents {
     /** Commits of one seat that have just become withdrawn, or have arrived as such. */
@@ -36,7 +36,7 @@ public final class Contents {
     /** One open document's place in its commits. */
     public final class Cursor {
         private final String document;
-        private int next;
+        private long seen;
         private int generation = -1;
 
         private Cursor(String document) {
@@ -49,80 +49,64 @@ public final class Contents {
             if (generation != log.generation) {
                 return readAll();
             }
-            List<Commit> added = log.commits.subList(next, log.commits.size()).stream()
-                    .filter(commit -> !commit.isValid() || !own.isOwn(commit.reader.feed))
+            int first = log.parts.size();
+            while (first > 0 && log.parts.get(first - 1).sequence() > seen) {
+                first--;
+            }
+            List<Part> added = log.parts.subList(first, log.parts.size()).stream()
+                    .filter(part -> !part.isValid() || !own.isOwn(part.reader().feed))
                     .toList();
-            next = log.commits.size();
-            return new CommitLog.Batch(decrypt(added), /* isHistory= */ false);
+            seen = sequence;
+            return new CommitLog.Batch(Part.decrypt(added), /* isHistory= */ false);
         }
 
         public CommitLog.Batch readAll() {
-
             Log log = logs.getOrDefault(document, NO_COMMITS);
             generation = log.generation;
-            next = log.commits.size();
-            return new CommitLog.Batch(decrypt(log.commits), /* isHistory= */ true);
+            seen = sequence;
+            return new CommitLog.Batch(Part.decrypt(log.parts), /* isHistory= */ true);
         }
     }
 
     private static final class Log {
-        final List<Commit> commits = new ArrayList<>(1);
+        final List<Part> parts = new ArrayList<>(1);
         int generation;
-    }
-
-    private static final class Reader {
-        final Feed feed;
-        final Branch branch;
-        final SortedSet<String> documents = new TreeSet<>();
-        int read;
-        int valid;
-
-        @Nullable
-        Seal seal;
-
-        Reader(Feed feed, Branch branch) {
-            this.feed = feed;
-            this.branch = branch;
-        }
-    }
-
-    private record Commit(Reader reader, int index, Seal seal) {
-        boolean isValid() {
-            return index < reader.valid;
-        }
-
-        Optional<Change> open() {
-            Bytes sealed = reader.branch.commit(index);
-            return CommitHeader.of(sealed).flatMap(header -> seal.open(index, sealed, header.length()))
-                    .flatMap(Change::decode);
-        }
     }
 
     private static final Log NO_COMMITS = new Log();
 
     private final Replica replica;
+    private final Feeds feeds;
     private final OwnFeeds own;
     private final SortedMap<String, Log> logs = new TreeMap<>();
     /** By client id. */
-    private final Map<Long, Reader> readers = new HashMap<>();
+    private final Map<Long, FeedReader> readers = new HashMap<>();
+
+    /** By the id of the feed. */
+    private final Map<Bytes, FeedReader> snapshots = new LinkedHashMap<>();
 
     private final Set<String> changed = new LinkedHashSet<>();
     private final List<Withdrawal> withdrawals = new ArrayList<>();
     private @Nullable Roster roster;
+    private long prunings;
+    private long resets;
+    private long sequence;
+    private long invalidations;
 
     public Contents(Replica replica, OwnFeeds own) {
         this.replica = replica;
         this.own = own;
+        feeds = replica.feeds();
     }
 
     public Cursor open(String document) {
         return new Cursor(document);
     }
 
-    /** Returns the names of the documents that have a valid commit. */
+    /** Returns the names of the documents that have a valid commit or a snapshot. */
     public List<String> documents() {
         return logs.entrySet().stream()
-                .filter(log -> log.getValue().commits.stream().anyMatch(Commit::isValid))
+                .filter(log -> log.getValue().parts.stream().anyMatch(Part::isValid))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -154,30 +138,119 @@ public final class Contents {
         return all;
     }
 
+    /** Returns a copy of each document's parts. */
+    SortedMap<String, List<Part>> parts() {
+        SortedMap<String, List<Part>> copy = new TreeMap<>();
+        logs.forEach((name, log) -> copy.put(name, List.copyOf(log.parts)));
+        return copy;
+    }
+
+    Collection<FeedReader> readers() {
+        return readers.values();
+    }
+
+    /** Returns the number of the latest part. */
+    long sequence() {
+        return sequence;
+    }
+
+    /** Returns a number that grows whenever parts disappear or change their validity. */
+    long invalidations() {
+        return invalidations;
+    }
+
+    /** Returns whether this device has the keys of all snapshots in effect. */
+    boolean hasReadSnapshots() {
+        return snapshots.values().stream().allMatch(reader -> reader.read == reader.valid);
+    }
+
     /** Reads what the replica has gained. */
     public void update() {
         boolean loading = roster == null;
-        Collection<Feed> feeds = replica.takeGrown();
-        if (roster != replica.roster()) {
+        Collection<Feed> updated = replica.takeGrown();
+        if (roster != replica.roster() || prunings != feeds.prunings()) {
             roster = replica.roster();
-            feeds = replica.feeds().all();
+            if (prunings != feeds.prunings()) {
+                prunings = feeds.prunings();
+                prune();
+            }
+            readSnapshots();
+            updated = feeds.all();
         }
-        feeds.forEach(feed -> update(Feed.clientOf(feed.id())));
+        for (Feed feed : updated) {
+            if (!feed.header().isSnapshot()) {
+                update(Feed.clientOf(feed.id()));
+            }
+        }
         if (loading) {
             // An earlier run has reported the stored ones.
             withdrawals.clear();
         }
     }
 
+    /** Forgets what compactions have replaced. An open document keeps its state, and merges the snapshots into it. */
+    private void prune() {
+        invalidations++;
+        if (resets != feeds.resets()) {
+            resets = feeds.resets();
+            readers.clear();
+            snapshots.clear();
+            logs.values().forEach(log -> log.parts.clear());
+            rebuild(logs.keySet());
+        }
+        snapshots.keySet().retainAll(feeds.compactions().snapshots().keySet());
+        for (Log log : logs.values()) {
+            log.parts.removeIf(part -> part.isSnapshot()
+                    ? !snapshots.containsKey(part.reader().feed.id())
+                    : part.index() < part.reader().branch.floor());
+        }
+    }
+
+    private void readSnapshots() {
+        for (Map.Entry<Bytes, Position> snapshot :
+                feeds.compactions().snapshots().entrySet()) {
+            FeedReader known = snapshots.get(snapshot.getKey());
+            FeedReader reader = known != null ? known : readerOf(snapshot.getKey(), snapshot.getValue());
+            snapshots.put(snapshot.getKey(), reader);
+            if (reader.read == reader.valid) {
+                continue;
+            }
+            if (!reader.switchKey(replica.keyring())) {
+                // A document that is opened now lacks own commits, whose clocks it must not use again.
+                own.restart();
+                continue;
+            }
+            reader.read = reader.valid;
+            add(reader, 0);
+            reader.release();
+            if (known != null) {
+                // The commits above the floors have been dropped for lack of this snapshot.
+                rebuild(reader.documents);
+            }
+        }
+    }
+
+    private FeedReader readerOf(Bytes snapshot, Position end) {
+        Feed feed = feeds.find(snapshot).orElseThrow();
+        FeedReader reader = new FeedReader(
+                feed,
+                feed.branches().stream()
+                        .filter(branch -> branch.contains(end))
+                        .findFirst()
+                        .orElseThrow());
+        reader.valid = end.length();
+        return reader;
+    }
+
     private void update(long client) {
         Feed feed = ownerOf(client);
         Feed.Validity validity = validityOf(feed);
-        Reader reader = readers.get(client);
+        FeedReader reader = readers.get(client);
         if (reader == null || reader.branch != validity.branch()) {
             if (reader != null) {
                 discard(reader, validity);
             }
-            reader = new Reader(feed, validity.branch());
+            reader = new FeedReader(feed, validity.branch());
             readers.put(client, reader);
         }
         int wereValid = Math.min(reader.valid, reader.read);
@@ -185,13 +258,17 @@ public final class Contents {
             invalidate(reader, wereValid - validity.length());
         }
         reader.valid = validity.length();
+        reader.skipToFloor();
         int firstUnreported = Math.max(reader.read, reader.valid);
-        readCommits(reader);
+        for (; reader.read < reader.branch.length() && reader.switchKey(replica.keyring()); reader.read++) {
+            add(reader, reader.read);
+        }
+        reader.release();
         report(reader, reader.read - firstUnreported);
     }
 
     private Feed ownerOf(long client) {
-        List<Feed> rivals = replica.feeds().withClient(client);
+        List<Feed> rivals = feeds.withClient(client);
         return rivals.size() == 1
                 ? rivals.getFirst()
                 : rivals.stream()
@@ -202,24 +279,29 @@ public final class Contents {
     }
 
     private Feed.Validity validityOf(Feed feed) {
-        return replica.feeds().validity(feed, replica.roster());
+        return feeds.validity(feed, replica.roster());
     }
 
-    private void discard(Reader reader, Feed.Validity successor) {
+    private void discard(FeedReader reader, Feed.Validity successor) {
         int staying = reader.branch.contains(successor.branch().at(successor.length())) ? successor.length() : 0;
         invalidate(reader, Math.min(reader.valid, reader.read) - staying);
-        reader.documents.forEach(name -> logOf(name).commits.removeIf(commit -> commit.reader == reader));
+        reader.documents.forEach(name -> logOf(name).parts.removeIf(part -> part.reader() == reader));
     }
 
-    private void invalidate(Reader reader, int withdrawn) {
-        // A rebuilt document might not be able to apply all own commits, and would then use their clocks again.
-        own.restart();
-        reader.documents.forEach(name -> logOf(name).generation++);
-        changed.addAll(reader.documents);
+    private void invalidate(FeedReader reader, int withdrawn) {
+        rebuild(reader.documents);
         report(reader, withdrawn);
     }
 
-    private void report(Reader reader, int withdrawn) {
+    private void rebuild(Set<String> documents) {
+        // A rebuilt document might not be able to apply all own commits, and would then use their clocks again.
+        own.restart();
+        invalidations++;
+        documents.forEach(name -> logOf(name).generation++);
+        changed.addAll(documents);
+    }
+
+    private void report(FeedReader reader, int withdrawn) {
         if (withdrawn > 0) {
             withdrawals.add(new Withdrawal(reader.feed.header().seat(), withdrawn, new TreeSet<>(reader.documents)));
         }
@@ -229,51 +311,15 @@ public final class Contents {
         return logs.computeIfAbsent(document, any -> new Log());
     }
 
-    /** Reads until the end, or until a commit whose key this device lacks. */
-    private void readCommits(Reader reader) {
-        for (; reader.read < reader.branch.length() && switchKey(reader); reader.read++) {
-            Commit commit =
-                    reader.seal == null || reader.branch.commit(reader.read).isEmpty()
-                            ? null
-                            : new Commit(reader, reader.read, reader.seal);
-            Change change = commit == null ? null : commit.open().orElse(null);
-            if (commit == null || change == null) {
-                replica.countDropped();
-            } else {
-                logOf(change.document()).commits.add(commit);
-                reader.documents.add(change.document());
-                changed.add(change.document());
-            }
+    private void add(FeedReader reader, int index) {
+        Part part = reader.seal == null ? null : new Part(reader, index, reader.seal, ++sequence);
+        Change change = part == null ? null : part.open().orElse(null);
+        if (part == null || change == null) {
+            replica.countDropped();
+        } else {
+            logOf(change.document()).parts.add(part);
+            reader.documents.add(change.document());
+            changed.add(change.document());
         }
-        if (reader.seal != null) {
-            reader.seal.release();
-        }
-    }
-
-    private boolean switchKey(Reader reader) {
-        Optional<Bytes> id = CommitHeader.of(reader.branch.commit(reader.read)).flatMap(CommitHeader::key);
-        if (id.isEmpty()) {
-            return true;
-        }
-        Optional<Bytes> key = replica.keyring().key(id.get());
-        if (key.isPresent()) {
-            if (reader.seal != null) {
-                reader.seal.release();
-            }
-            reader.seal = new Seal(key.get(), reader.feed.id());
-        }
-        return key.isPresent();
-    }
-
-    private static List<Update> decrypt(List<Commit> commits) {
-        List<Update> updates = new ArrayList<>(commits.size());
-        for (Commit commit : commits) {
-            updates.add(new Update(
-                    Feed.clientOf(commit.reader.feed.id()),
-                    commit.open().orElseThrow().content(),
-                    !commit.isValid()));
-        }
-        commits.forEach(commit -> commit.seal.release());
-        return updates;
     }
 }

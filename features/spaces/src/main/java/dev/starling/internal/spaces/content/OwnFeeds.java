@@ -8,6 +8,7 @@ import dev.starling.internal.spaces.acts.Wire;
 import dev.starling.internal.spaces.feeds.CommitHeader;
 import dev.starling.internal.spaces.feeds.Feed;
 import dev.starling.internal.spaces.feeds.FeedHeader;
+import dev.starling.internal.spaces.feeds.Pin;
 import dev.starling.internal.spaces.feeds.Segment;
 import dev.starling.internal.spaces.keys.Seal;
 import dev.starling.internal.spaces.sync.Replica;
@@ -24,6 +25,14 @@ import org.jspecify.annotations.Nullable;
 public final class OwnFeeds {
     /** The limit for the memory that one transaction adds to a document. Its commit is no larger, apart from its deletions. */
     public static final int TRANSACTION_BYTES_MAX = 4 << 20;
+
+    /** The approximate memory that a snapshot needs beside its content, with its entries in two acts. */
+    static final int SNAPSHOT_OVERHEAD_BYTES = 1_700;
+
+    static final int PIN_BYTES = 37;
+
+    private static final int PIECE_BYTES = 1 << 20;
+    private static final int PIECE_PINS = PIECE_BYTES / PIN_BYTES;
 
     /** One feed of this run. */
     public final class Writer {
@@ -50,13 +59,19 @@ public final class OwnFeeds {
             Roster roster = replica.roster();
             return roster.seat(header.seat()).isPresent()
                     && roster.isLive(Grant.Kind.WRITE.of(header.write()))
-                    && replica.feeds().find(id).filter(Feed::isForked).isEmpty();
+                    && replica.feeds()
+                            .find(id)
+                            .filter(feed -> feed.isForked()
+                                    || !feed.branches().getFirst().contains(signed))
+                            .isEmpty();
         }
 
         /** Adds a commit. If this device has lost its seat since {@link #prepare}, the commit will count as withdrawn. */
         public void append(Change change) {
             prepare();
-            Bytes prefix = new CommitHeader(seal == null ? Optional.of(key) : Optional.empty(), Reference.pinsIn(change.content())).encode();
+            Bytes prefix = new CommitHeader(
+                            seal == null ? Optional.of(key) : Optional.empty(), Reference.pinsIn(change.content()))
+                    .encode();
             if (seal == null) {
                 seal = new Seal(replica.keyring().key(key).orElseThrow(), id);
             }
@@ -100,16 +115,46 @@ public final class OwnFeeds {
     /** Returns the feed for the next transaction, or empty if this device may not write. */
     public Optional<Writer> current() {
         if (current == null || !current.isValid()) {
-            current = replica.seat()
-                    .flatMap(seat -> replica.roster().grantsOf(seat.person(), Grant.Kind.WRITE).stream()
-                            .findFirst()
-                            .map(write -> new Writer(new FeedHeader(seat.id(), write.act(), randomId()))))
-                    .orElse(null);
+            current = newHeader(/* isSnapshot= */ false).map(Writer::new).orElse(null);
             if (current != null) {
                 writers.put(current.id, current);
             }
         }
         return Optional.ofNullable(current);
+    }
+
+    private Optional<FeedHeader> newHeader(boolean isSnapshot) {
+        return replica.seat()
+                .flatMap(seat -> replica.roster().grantsOf(seat.person(), Grant.Kind.WRITE).stream()
+                        .findFirst()
+                        .map(write -> new FeedHeader(seat.id(), write.act(), randomId(), isSnapshot)));
+    }
+
+    /** Returns a new feed with a document's state, which is not in the replica yet. This device must be a writer's. */
+    List<Segment> snapshot(Change state) {
+        FeedHeader header = newHeader(/* isSnapshot= */ true).orElseThrow();
+        Bytes key = replica.keyForWriting();
+        Seal seal = new Seal(replica.keyring().key(key).orElseThrow(), header.id());
+        Bytes content = state.content();
+        List<Pin> pins = Reference.pinsIn(content);
+        List<Segment> segments = new ArrayList<>();
+        // A reference is longer than its pin, so the pieces suffice for all pins.
+        for (int piece = 0; piece * PIECE_BYTES < content.length(); piece++) {
+            Bytes prefix = new CommitHeader(
+                            piece == 0 ? Optional.of(key) : Optional.empty(),
+                            pins.subList(
+                                    Math.min(pins.size(), piece * PIECE_PINS),
+                                    Math.min(pins.size(), (piece + 1) * PIECE_PINS)))
+                    .encode();
+            Bytes slice = content.slice(piece * PIECE_BYTES, Math.min(content.length(), (piece + 1) * PIECE_BYTES));
+            Bytes commit = seal.seal(piece, prefix, new Change(state.document(), slice).encode(), replica.random());
+            Position start = piece == 0
+                    ? new Position(0, header.id())
+                    : segments.getLast().endPosition();
+            segments.add(Segment.signed(replica.identity(), header, start, List.of(commit)));
+        }
+        seal.release();
+        return segments;
     }
 
     /** Makes the next transaction start a new feed, and so a new client id. */

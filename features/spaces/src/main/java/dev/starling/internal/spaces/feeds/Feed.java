@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The commits of one run of one device. A feed has several branches only if that device has signed different chains. */
@@ -32,13 +33,14 @@ public final class Feed {
     private final FeedHeader header;
     private final List<Grant> uses;
     final List<Branch> branches = new ArrayList<>(1);
+    private Optional<Body.Cover> cover = Optional.empty();
 
     Feed(Bytes id, FeedHeader header, Bytes person) {
         this.id = id;
         this.header = header;
         uses = List.of(
                 Grant.Kind.SEAT.of(header.seat()), Grant.Kind.PERSON.of(person), Grant.Kind.WRITE.of(header.write()));
-        branches.add(new Branch(header, id));
+        branches.add(new Branch(header, start()));
     }
 
     /** Returns the only Yjs client id under which a feed may insert. */
@@ -61,6 +63,48 @@ public final class Feed {
 
     public List<Branch> branches() {
         return Collections.unmodifiableList(branches);
+    }
+
+    /** Returns the commits that the applied compactions have replaced. */
+    public Optional<Body.Cover> cover() {
+        return cover;
+    }
+
+    /** Starts the feed at the end of another cover, and returns the segments that a lower floor leaves without predecessors. */
+    List<Segment> moveFloor(Optional<Body.Cover> other) {
+        boolean lowers = other.map(Body.Cover::end).map(Position::length).orElse(0) < start().length();
+        cover = other;
+        Position floor = start();
+        if (lowers) {
+            List<Segment> orphans = branches.stream()
+                    .flatMap(branch -> branch.segments().stream())
+                    .toList();
+            branches.clear();
+            branches.add(new Branch(header, floor));
+            return orphans;
+        }
+        Branch first = branches.getFirst();
+        branches.removeIf(branch -> !branch.contains(floor));
+        if (branches.isEmpty()) {
+            // A chain that is merely shorter stays the same object, because its commits remain valid.
+            branches.add(first.length() < floor.length() ? first : new Branch(header, floor));
+        }
+        branches.forEach(branch -> branch.raiseFloor(floor));
+        return List.of();
+    }
+
+    /** Returns a cover for the commits of a branch up to a length above its floor. */
+    public Body.Cover coverUpTo(Branch branch, int length) {
+        Optional<Bytes> key = Optional.empty();
+        for (int index = length - 1; index >= branch.floor() && key.isEmpty(); index--) {
+            key = CommitHeader.of(branch.commit(index)).flatMap(CommitHeader::key);
+        }
+        return new Body.Cover(
+                header.seat(),
+                header.write(),
+                header.nonce(),
+                branch.at(length),
+                key.or(() -> cover.flatMap(Body.Cover::key)));
     }
 
     public boolean isForked() {
@@ -109,8 +153,9 @@ public final class Feed {
         return new Validity(chosen, end.length());
     }
 
+    /** Returns the floor. No cut reaches below it. */
     private Position start() {
-        return new Position(0, id);
+        return cover.map(Body.Cover::end).orElseGet(() -> new Position(0, id));
     }
 
     /** Returns, for each revocation, the last position of its cut that this replica can verify. */

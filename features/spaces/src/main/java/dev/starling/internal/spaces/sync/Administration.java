@@ -14,6 +14,7 @@ import dev.starling.internal.spaces.acts.Body;
 import dev.starling.internal.spaces.acts.Grant;
 import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.acts.Roster;
+import dev.starling.internal.spaces.feeds.Compactions;
 import dev.starling.internal.spaces.keys.Names;
 import dev.starling.spaces.Role;
 import java.util.ArrayList;
@@ -166,6 +167,18 @@ public final class Administration {
         if (!ended.isEmpty()) {
             revoke(List.copyOf(ended), /* restoring= */ true);
         }
+        // The replicas that have applied one of its compactions may have some commits only in that one's snapshots.
+        Roster roster = replica.roster();
+        Compactions compactions = replica.feeds().compactions();
+        Set<Bytes> base = new TreeSet<>();
+        compactions.settled().stream()
+                .filter(entry -> entry.act().seat().equals(Optional.of(seat)) && roster.isVoid(entry))
+                .filter(entry -> !compactions.applied().contains(entry))
+                .forEach(entry -> base.add(entry.id()));
+        if (!base.isEmpty()) {
+            Set<Bytes> witnesses = roster.otherAdministrators(replica.identity().publicKey());
+            replica.author(new Body.Compact(roster.epoch(), base, witnesses, List.of(), Map.of(), Set.of()));
+        }
     }
 
     private void revoke(List<Grant> grants, boolean restoring) {
@@ -212,7 +225,7 @@ public final class Administration {
         return replica.roster().seats().stream().filter(condition).toList();
     }
 
-    private Roster.Seat require(Role role, String action) {
+    public Roster.Seat require(Role role, String action) {
         Roster.Seat own = replica.seat()
                 .orElseThrow(() -> new IllegalStateException(
                         "this device cannot " + action + ", because it is not a member; ask for a new invitation"));

@@ -70,7 +70,10 @@ final class Admission {
                 log,
                 entry -> !(entry.body() instanceof Body.NewKey
                         || entry.body() instanceof Body.ShareKey
-                        || entry.body() instanceof Body.Name));
+                        || entry.body() instanceof Body.Name
+                        || entry.body() instanceof Body.Compact
+                        || (entry.body() instanceof Body.Witness(Bytes seen)
+                                && log.get(seen).body() instanceof Body.Compact)));
     }
 
     /** Returns the acts from which a device can see that it is no member, and as few others as possible. */

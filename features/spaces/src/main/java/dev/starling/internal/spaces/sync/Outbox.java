@@ -21,10 +21,17 @@ final class Outbox {
 
     private final ActLog log;
     private final BitSet acts = new BitSet();
+    /** These go first, because the neighbour needs them before it can take the commits above a floor. */
+    private final SequencedMap<Feed, Cursor> snapshots = new LinkedHashMap<>();
+
     private final SequencedMap<Feed, Cursor> feeds = new LinkedHashMap<>();
 
     Outbox(ActLog log) {
         this.log = log;
+    }
+
+    private SequencedMap<Feed, Cursor> queueOf(Feed feed) {
+        return feed.header().isSnapshot() ? snapshots : feeds;
     }
 
     void offer(Entry act) {
@@ -35,18 +42,25 @@ final class Outbox {
     void offer(Feed feed, Position theirs) {
         Branch first = feed.branches().getFirst();
         if (feed.isForked()) {
-            feeds.put(feed, new Cursor(0, 0));
+            queueOf(feed).put(feed, new Cursor(0, 0));
         } else if (theirs.length() <= first.length()) {
             int from = first.contains(theirs) ? theirs.length() : 0;
-            feeds.merge(feed, new Cursor(0, from), (one, other) -> one.from() <= other.from() ? one : other);
+            queueOf(feed).merge(feed, new Cursor(0, from), (one, other) -> one.from() <= other.from() ? one : other);
         }
     }
 
     /** Notes that the neighbour has an unforked feed up to a length. */
     void onReceived(Feed feed, int length) {
         if (!feed.isForked()) {
-            feeds.computeIfPresent(feed, (any, cursor) -> new Cursor(0, Math.max(cursor.from(), length)));
+            queueOf(feed).computeIfPresent(feed, (any, cursor) -> new Cursor(0, Math.max(cursor.from(), length)));
         }
+    }
+
+    /** Notes that a compaction has removed a snapshot, or some of a feed's commits and branches. */
+    void onPruned(Feed feed) {
+        snapshots.remove(feed);
+        feeds.computeIfPresent(
+                feed, (any, cursor) -> feed.isForked() || cursor.branch() > 0 ? new Cursor(0, 0) : cursor);
     }
 
     /** Removes and returns the next acts, each after those that it names. */
@@ -63,16 +77,21 @@ final class Outbox {
 
     /** Removes and returns the next segment. The feeds take turns, so that a long one does not delay the others. */
     Optional<Segment> nextSegment() {
-        for (Map.Entry<Feed, Cursor> next = feeds.pollFirstEntry(); next != null; next = feeds.pollFirstEntry()) {
+        return nextOf(snapshots).or(() -> nextOf(feeds));
+    }
+
+    private static Optional<Segment> nextOf(SequencedMap<Feed, Cursor> queue) {
+        for (Map.Entry<Feed, Cursor> next = queue.pollFirstEntry(); next != null; next = queue.pollFirstEntry()) {
             Feed feed = next.getKey();
             Cursor cursor = next.getValue();
             Branch branch = feed.branches().get(cursor.branch());
-            if (cursor.from() < branch.length()) {
-                Segment segment = branch.segmentFrom(cursor.from());
+            int from = Math.max(cursor.from(), branch.floor());
+            if (from < branch.length()) {
+                Segment segment = branch.segmentFrom(from);
                 if (segment.end() < branch.length()) {
-                    feeds.put(feed, new Cursor(cursor.branch(), segment.end()));
+                    queue.put(feed, new Cursor(cursor.branch(), segment.end()));
                 } else if (cursor.branch() + 1 < feed.branches().size()) {
-                    feeds.put(feed, new Cursor(cursor.branch() + 1, 0));
+                    queue.put(feed, new Cursor(cursor.branch() + 1, 0));
                 }
                 return Optional.of(segment);
             }

@@ -11,5 +11,7 @@ public enum Refusal {
     /** The replica has reached its quota. */
     FULL,
     /** The other side has violated the protocol. */
-    MALFORMED
+    MALFORMED,
+    /** The replica has lost commits with a compaction, so a new session must compare the items again. */
+    RESET
 }

@@ -12,7 +12,7 @@ import dev.starling.internal.spaces.acts.Grant;
 import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.acts.Roster;
 import dev.starling.internal.spaces.acts.Wire;
-import dev.starling.internal.spaces.feeds.Branch;
+import dev.starling.internal.spaces.feeds.Compactions;
 import dev.starling.internal.spaces.feeds.Feed;
 import dev.starling.internal.spaces.feeds.Feeds;
 import dev.starling.internal.spaces.feeds.Segment;
@@ -20,6 +20,7 @@ import dev.starling.internal.spaces.keys.Keyring;
 import dev.starling.spaces.Role;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +47,8 @@ public final class Replica {
     /** An act takes about this multiple of its encoded size, when it is decoded and indexed. */
     private static final int ACT_WEIGHT = 5;
 
-    /** Acts may exceed the quota by this factor, so that the members of a full space can still change. */
-    private static final int ACT_HEADROOM = 2;
+    /** Acts and snapshots may exceed the quota by this factor, so that a full space can still change its members, and shrink. */
+    private static final int HEADROOM = 2;
 
     /** Only an administrator can end a flood of acts, so its revocations may take still more. */
     private static final int REVOCATION_HEADROOM = 3;
@@ -60,6 +61,7 @@ public final class Replica {
     private final ActLog log;
     private final Feeds feeds;
     private final Keyring keyring;
+    private final Hearsay hearsay;
     private Roster roster;
     private final NavigableMap<Bytes, Position> items = new TreeMap<>();
     private final Set<Session> sessions = new LinkedHashSet<>();
@@ -77,7 +79,12 @@ public final class Replica {
     private long durableVersion;
     private long mark = 1;
     private long markOfOwnChanges;
-    private long bytes;
+    private long actBytes;
+    /** Whether new commits may have completed a compaction. */
+    private boolean compactionDue;
+
+    private boolean skippedRecords;
+
     private long dropped;
 
     /** @param bytesMax the approximate memory up to which the replica takes commits */
@@ -90,6 +97,7 @@ public final class Replica {
         feeds = new Feeds(log);
         keyring = new Keyring(log, identity);
         roster = new Roster(log);
+        hearsay = new Hearsay(this);
     }
 
     public Identity identity() {
@@ -112,6 +120,10 @@ public final class Replica {
         return keyring;
     }
 
+    public Hearsay hearsay() {
+        return hearsay;
+    }
+
     /** Returns the member list, which is a new object after each new act. */
     public Roster roster() {
         return roster;
@@ -126,9 +138,18 @@ public final class Replica {
         return roster.seatOf(device).isPresent();
     }
 
+    public long bytesMax() {
+        return bytesMax;
+    }
+
     /** Returns how many more bytes of commits fit. */
     public long freeBytes() {
-        return bytesMax - bytes;
+        return bytesMax - bytes();
+    }
+
+    /** Returns the approximate memory use, which the quota limits. */
+    public long bytes() {
+        return actBytes + feeds.bytes();
     }
 
     /** Returns the number of malformed or unauthorized items and messages so far. */
@@ -258,7 +279,7 @@ public final class Replica {
             Act act = Act.decode(encoded);
             if (!verified
                     && log.find(act.id()).isEmpty()
-                    && (bytes + pendingBytes + weightOf(encoded)) / headroomFor(act) > bytesMax) {
+                    && (bytes() + pendingBytes + weightOf(encoded)) / headroomFor(act) > bytesMax) {
                 return Optional.of(Refusal.FULL);
             }
             log.add(act, verified);
@@ -274,7 +295,7 @@ public final class Replica {
                 && act.admin().map(Grant.Kind.ADMIN::of).filter(roster::isLive).isPresent()
                 && act.seat().flatMap(roster::seat).isPresent()
                 && revoke.grants().stream().anyMatch(roster::isLive);
-        return ends ? REVOCATION_HEADROOM : ACT_HEADROOM;
+        return ends ? REVOCATION_HEADROOM : HEADROOM;
     }
 
     private static long weightOf(Bytes act) {
@@ -289,7 +310,7 @@ public final class Replica {
         }
         for (Entry entry : added) {
             items.put(entry.id(), new Position(0, entry.id()));
-            bytes += weightOf(entry.act().encoded());
+            actBytes += weightOf(entry.act().encoded());
             save(recordOf(entry));
             for (Session session : sessions) {
                 if (session != source) {
@@ -305,6 +326,44 @@ public final class Replica {
             mark++;
         }
         sessions.forEach(session -> session.endUnlessMember(/* byItself= */ session == source));
+        Set<Bytes> inEffect = feeds.compactions().snapshots().keySet();
+        applyCompactions();
+        // A neighbour has discarded the snapshots of a compaction that was outdated before it was settled.
+        feeds.compactions().applied().stream()
+                .map(Compactions::bodyOf)
+                .filter(compaction -> !compaction.epoch().equals(roster.epoch()))
+                .flatMap(compaction -> compaction.snapshots().keySet().stream())
+                .filter(id -> !inEffect.contains(id))
+                .flatMap(id -> feeds.find(id).stream())
+                .forEach(feed -> sessions.forEach(session -> session.outbox.offer(feed, Comparison.ABSENT)));
+    }
+
+    /** Applies the compactions whose snapshots have arrived. That is put off while more of them arrive. */
+    void applyDueCompactions() {
+        if (compactionDue) {
+            applyCompactions();
+        }
+    }
+
+    private void applyCompactions() {
+        compactionDue = false;
+        long resets = feeds.resets();
+        for (Feed feed : feeds.update(roster)) {
+            sessions.forEach(session -> session.outbox.onPruned(feed));
+            if (feed.header().isSnapshot()) {
+                items.remove(feed.id());
+            } else {
+                items.put(feed.id(), feed.summary());
+                attach(feed);
+            }
+        }
+        if (feeds.resets() > resets) {
+            sessions.forEach(session -> session.refuse(Refusal.RESET));
+        }
+    }
+
+    private void attach(Feed feed) {
+        feeds.takeAttachable(feed).forEach(segment -> addToFeed(segment, /* verified= */ true));
     }
 
     void receive(Segment segment, Session source) {
@@ -316,24 +375,36 @@ public final class Replica {
     }
 
     private void add(Segment segment, boolean verified, @Nullable Session source) {
-        Feeds.Growth growth = feeds.add(segment, verified, more -> {
-                    if (!verified && more > freeBytes()) {
-                        throw new Full();
-                    }
-                    bytes += more;
-                })
-                .orElse(null);
-        if (growth != null) {
-            Feed feed = growth.feed();
-            items.put(feed.id(), feed.summary());
-            grown.add(feed);
-            save(recordOf(growth.added()));
-            sessions.forEach(
-                    session -> session.outbox.offer(feed, growth.added().start()));
+        if (!segment.header().isSnapshot()) {
+            applyDueCompactions();
         }
+        Optional<Feeds.Growth> growth = addToFeed(segment, verified);
+        if (growth.isPresent() || verified) {
+            save(recordOf(growth.map(Feeds.Growth::added).orElse(segment)));
+        }
+        growth.ifPresent(added -> attach(added.feed()));
         if (source != null) {
             feeds.find(segment.header().id()).ifPresent(feed -> source.outbox.onReceived(feed, segment.end()));
         }
+    }
+
+    private Optional<Feeds.Growth> addToFeed(Segment segment, boolean verified) {
+        boolean isSnapshot = segment.header().isSnapshot();
+        Optional<Feeds.Growth> result = feeds.add(segment, verified, more -> {
+            if (!verified && (bytes() + more) / (isSnapshot ? HEADROOM : 1) > bytesMax) {
+                throw new Full();
+            }
+        });
+        result.ifPresent(growth -> {
+            Feed feed = growth.feed();
+            items.put(feed.id(), feed.summary());
+            grown.add(feed);
+            compactionDue |= isSnapshot;
+
+            sessions.forEach(
+                    session -> session.outbox.offer(feed, growth.added().start()));
+        });
+        return result;
     }
 
     /** Forwards a person's signal, and keeps it for {@link #takeSignals}, unless it has been here before. */
@@ -401,6 +472,13 @@ public final class Replica {
         markOfOwnChanges = raiseMark();
     }
 
+    /** Adds a compaction of this device, with its snapshots. They are stored together. */
+    public void addOwn(Body.Compact compaction, List<Segment> snapshots) {
+        author(compaction);
+        snapshots.forEach(this::addOwn);
+        applyDueCompactions();
+    }
+
     /** Returns the id of a current key that every person's device can get, after making what is missing for that. */
     public Bytes keyForWriting() {
         if (keyedRoster != roster) {
@@ -411,9 +489,21 @@ public final class Replica {
         return writingKey;
     }
 
-    /** Does what any member owes the others after new acts: it passes keys on, and witnesses its own guests. */
+    /** Returns whether {@link #maintain} has work although the acts have not changed. */
+    public boolean needsMaintenance() {
+        return compactionDue || hearsay.isDue();
+    }
+
+    /** Does what any member owes the others after new acts: it passes keys on, and witnesses its own guests and others' compactions. */
     public void maintain() {
+        hearsay.ask();
+        applyDueCompactions();
         Optional<Bytes> own = seat().map(Roster.Seat::id);
+        for (Entry entry : feeds.compactions().pending()) {
+            if (own.filter(Compactions.bodyOf(entry).witnesses()::contains).isPresent()) {
+                witness(entry);
+            }
+        }
         for (Entry entry : roster.all(Body.Join.class)) {
             if (own.isPresent()
                     && log.get(((Body.Join) entry.body()).invitation())
@@ -433,11 +523,11 @@ public final class Replica {
         }
     }
 
-    private void witness(Entry guest) {
-        Body.Witness body = new Body.Witness(guest.id());
+    private void witness(Entry seen) {
+        Body.Witness body = new Body.Witness(seen.id());
         Optional<Bytes> own = seat().map(Roster.Seat::id);
         if (own.isPresent()
-                && !roster.isVoid(guest)
+                && !roster.isVoid(seen)
                 && log.find(Act.idOf(own, Optional.empty(), body)).isEmpty()) {
             author(body);
         }
@@ -479,22 +569,15 @@ public final class Replica {
     public List<Bytes> snapshot() {
         List<Bytes> records = new ArrayList<>();
         log.entries().forEach(entry -> records.add(recordOf(entry)));
-        for (Feed feed : feeds.all()) {
-            for (Branch branch : feed.branches()) {
-                for (int from = 0; from < branch.length(); ) {
-                    Segment segment = branch.segmentFrom(from);
-                    records.add(recordOf(segment));
-                    from = segment.end();
-                }
-            }
-        }
+        feeds.segments().forEach(segment -> records.add(recordOf(segment)));
         return records;
     }
 
-    /** Adds stored records. One that depends on a lost record is dropped, and other replicas supply both again. */
+    /** Adds stored records. One that depends on a lost act is dropped, and other replicas supply both again. */
     public void restore(List<Bytes> records) {
         int known = log.entries().size();
         int waiting = unsaved.size();
+        List<Segment> segments = new ArrayList<>();
         for (Bytes record : records) {
             Bytes content = record.slice(1, record.length());
             if (record.at(0) == ACT_RECORD) {
@@ -503,13 +586,32 @@ public final class Replica {
             }
             try {
                 Wire.require(record.at(0) == SEGMENT_RECORD, "a record is of an unknown kind");
-                add(Segment.read(new ByteReader(content.backingArray())), /* verified= */ true, null);
-            } catch (IllegalArgumentException orphan) {
+                segments.add(Segment.read(new ByteReader(content.backingArray())));
+            } catch (IllegalArgumentException malformed) {
                 dropped++;
             }
         }
         onActs(known, null);
+        segments.sort(Comparator.comparing(segment -> !segment.header().isSnapshot()));
+        for (Segment segment : segments) {
+            try {
+                if (!segment.header().isSnapshot()) {
+                    applyDueCompactions();
+                }
+                Optional<Feeds.Growth> growth = addToFeed(segment, /* verified= */ true);
+                growth.ifPresent(added -> attach(added.feed()));
+                skippedRecords |= growth.isEmpty();
+            } catch (IllegalArgumentException orphan) {
+                dropped++;
+            }
+        }
+        applyDueCompactions();
         unsaved.subList(waiting, unsaved.size()).clear();
+    }
+
+    /** Returns whether {@link #restore} has met commits that it could not add, such as those below a floor. */
+    public boolean hasSkippedRecords() {
+        return skippedRecords;
     }
 
     private static Bytes recordOf(Entry entry) {

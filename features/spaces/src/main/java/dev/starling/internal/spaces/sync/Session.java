@@ -8,8 +8,10 @@ import dev.starling.internal.spaces.acts.Wire;
 import dev.starling.internal.spaces.feeds.Segment;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ public final class Session {
     private static final int MARK = 6;
     private static final int STORED = 7;
     private static final int SIGNAL = 8;
+    private static final int QUESTION = 9;
+    private static final int HOLDERS = 10;
 
     /** Further signals for a slow neighbour are dropped, because their senders repeat them. */
     private static final int SIGNALS_MAX = 64;
@@ -66,6 +70,11 @@ public final class Session {
     private long storedMark;
     private @Nullable Mark dueMark;
     private @Nullable Mark latestMark;
+
+    private long askedMark;
+    private long answeredVersion;
+    /** The holders that the neighbour has been told of since its last question. */
+    private final Set<Bytes> toldHolders = new HashSet<>();
 
     Session(Replica replica, Bytes device, boolean calling) {
         this.replica = replica;
@@ -138,7 +147,7 @@ public final class Session {
             in.allow(Segment.BYTES_MAX);
             int kind = in.u8();
             if (kind == REFUSED) {
-                onRefused(Wire.oneOf(in, REFUSALS), readActs(in));
+                onRefused(Wire.oneOf(in, REFUSALS), readList(in));
             } else if (admitted || (calling && kind == RANGES)) {
                 admitted = true;
                 receiveFromMember(kind, in);
@@ -165,12 +174,12 @@ public final class Session {
             urgent.add(message(UNKNOWN, out -> {}));
         } else {
             Wire.require(kind == INTRODUCTION && introduced, "a message is out of turn");
-            replica.admit(device, readActs(in), epochMs).ifPresentOrElse(this::refuse, () -> admitted = true);
+            replica.admit(device, readList(in), epochMs).ifPresentOrElse(this::refuse, () -> admitted = true);
         }
     }
 
     private void receiveFromMember(int kind, ByteReader in) {
-        if (full && (kind == SEGMENT || kind == MARK)) {
+        if (full && (kind == SEGMENT || kind == MARK || kind == QUESTION)) {
             refuse(Refusal.FULL);
             return;
         }
@@ -178,11 +187,21 @@ public final class Session {
             case RANGES -> comparison.read(in);
             case ACTS -> {
                 // A revocation may follow the acts that do not fit, so the session goes on until the last act.
-                full |= !leaving && !replica.receive(readActs(in), this);
+                full |= !leaving && !replica.receive(readList(in), this);
             }
             case SEGMENT -> replica.receive(Segment.read(in), this);
             case SIGNAL -> replica.receive(Signal.decode(Wire.bytes(in)), this);
+            case QUESTION -> {
+                // The holders of the last question may never meet this replica again.
+                if (urgent.isEmpty()) {
+                    answer().ifPresent(urgent::add);
+                }
+                replica.hearsay().onQuestion(device, readQuestion(in));
+                toldHolders.clear();
+            }
+            case HOLDERS -> replica.hearsay().onAnswer(readQuestion(in), readList(in));
             case MARK -> {
+                replica.applyDueCompactions();
                 latestMark = new Mark(in.varUint(), replica.version());
                 dueMark = dueMark == null ? latestMark : dueMark;
                 trusting = false;
@@ -191,6 +210,7 @@ public final class Session {
             case STORED -> {
                 confirmedMark = Math.min(in.varUint(), sentMark);
                 storedMark = in.u8() == 1 ? confirmedMark : 0;
+                replica.hearsay().onStored(device, storedMark);
             }
             default -> throw new IllegalArgumentException("a message is of an unknown kind");
         }
@@ -205,7 +225,7 @@ public final class Session {
         }
     }
 
-    private static List<Bytes> readActs(ByteReader in) {
+    private static List<Bytes> readList(ByteReader in) {
         return Wire.list(in, () -> {
             in.weigh(Wire.ID_BYTES);
             return Wire.bytes(in);
@@ -234,7 +254,7 @@ public final class Session {
         }
     }
 
-    private void refuse(Refusal reason) {
+    void refuse(Refusal reason) {
         if (ended) {
             return;
         }
@@ -283,7 +303,42 @@ public final class Session {
             sentMark = replica.mark();
             return Optional.of(message(MARK, out -> out.varUint(sentMark)));
         }
-        return pollConfirmation();
+        return pollConfirmation().or(this::pollHearsay);
+    }
+
+    private Optional<Bytes> pollHearsay() {
+        Hearsay hearsay = replica.hearsay();
+        Hearsay.Question own = hearsay.question();
+        if (askedMark < own.mark()) {
+            askedMark = own.mark();
+            return Optional.of(message(QUESTION, out -> write(out, own)));
+        }
+        if (answeredVersion == hearsay.version()) {
+            return Optional.empty();
+        }
+        answeredVersion = hearsay.version();
+        return answer();
+    }
+
+    private Optional<Bytes> answer() {
+        Hearsay hearsay = replica.hearsay();
+        List<Bytes> holders =
+                hearsay.answerFor(device).stream().filter(toldHolders::add).toList();
+        return hearsay.questionOf(device)
+                .filter(theirs -> !holders.isEmpty())
+                .map(theirs -> message(HOLDERS, out -> {
+                    write(out, theirs);
+                    Wire.writeAll(out, holders);
+                }));
+    }
+
+    private static void write(ByteWriter out, Hearsay.Question question) {
+        out.varUint(question.run());
+        out.varUint(question.mark());
+    }
+
+    private static Hearsay.Question readQuestion(ByteReader in) {
+        return new Hearsay.Question(in.varUint(), in.varUint());
     }
 
     private Optional<Bytes> pollConfirmation() {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sections 6 and 7 of the protocol. */
@@ -53,8 +54,8 @@ class CommitsTest {
         bob.append("hello");
         FeedHeader bobs = feedOf(bob).header();
 
-        give(ann, forged(eve, new FeedHeader(eve.seat(), ann.personOf(eve), bobs.nonce())));
-        give(ann, forged(eve, new FeedHeader(eve.seat(), bobs.write(), bobs.nonce())));
+        give(ann, forged(eve, new FeedHeader(eve.seat(), ann.personOf(eve), bobs.nonce(), false)));
+        give(ann, forged(eve, new FeedHeader(eve.seat(), bobs.write(), bobs.nonce(), false)));
         give(ann, forged(eve, bobs));
         ann.meet(bob);
 
@@ -290,6 +291,40 @@ class CommitsTest {
         assertThat(box.replica.feeds().all()).isEmpty();
         assertThat(box.roleOf(bob)).isEmpty();
         assertThat(ann.text()).hasSize(200_000);
+    }
+
+    @Test
+    void a_keeper_that_a_reader_has_flooded_with_acts_still_takes_its_removal() {
+        Device eve = ann.admit("eve", READER);
+        Device box = new Device("box", 1, 50_000);
+        box.join(ann.invite(KEEPER), ann);
+        eve.meet(ann);
+        do {
+            eve.invite(Optional.empty(), 1);
+        } while (eve.meet(box).refusal().isEmpty());
+
+        ann.remove(eve);
+        ann.meet(box);
+
+        assertThat(box.roleOf(eve)).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void the_cut_of_a_device_with_very_many_feeds_is_divided_and_keeps_them_all() {
+        for (int run = 0; run < 25_100; run++) {
+            bob.own.restart();
+            bob.own.current().orElseThrow().append(new Change("history", Bytes.EMPTY));
+        }
+        bob.meet(ann);
+
+        ann.remove(bob);
+
+        assertThat(ann.replica.roster().all(Body.Revoke.class)).hasSize(2);
+        assertThat(ann.replica.feeds().all())
+                .hasSize(25_100)
+                .allMatch(feed ->
+                        ann.replica.feeds().validity(feed, ann.replica.roster()).length() == 1);
     }
 
     @Test

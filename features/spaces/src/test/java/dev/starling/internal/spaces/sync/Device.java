@@ -7,8 +7,11 @@ import dev.starling.document.Document;
 import dev.starling.identity.Identity;
 import dev.starling.internal.spaces.acts.Entry;
 import dev.starling.internal.spaces.content.Change;
+import dev.starling.internal.spaces.content.Compaction;
+import dev.starling.internal.spaces.content.Compactor;
 import dev.starling.internal.spaces.content.Contents;
 import dev.starling.internal.spaces.content.OwnFeeds;
+import dev.starling.internal.spaces.feeds.Segment;
 import dev.starling.spaces.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +21,8 @@ import java.util.function.Consumer;
 
 /** One run of a device, whose sessions the test drives directly. */
 final class Device {
+    private static final String NOTES = "notes";
+
     static final long NOW_MS = 1_000_000;
     static final long EXPIRY_MS = 2 * NOW_MS;
     static final Identity RECOVERY = identityOf("recovery");
@@ -35,6 +40,7 @@ final class Device {
     final Administration administration;
     final OwnFeeds own;
     final Contents contents;
+    final Compactor compactor;
     long clockMs = NOW_MS;
     long droppedUpdates;
     private final SplittableRandom random;
@@ -51,6 +57,7 @@ final class Device {
         administration = new Administration(replica);
         own = new OwnFeeds(replica);
         contents = new Contents(replica, own);
+        compactor = new Compactor(replica, own, contents);
     }
 
     static Identity identityOf(String name) {
@@ -69,6 +76,13 @@ final class Device {
         own.flush();
         Device copy = new Device(name, random.nextLong(), Long.MAX_VALUE);
         copy.replica.restore(replica.snapshot());
+        return copy;
+    }
+
+    /** Returns another run of this device, which has none of the feeds. */
+    Device withActsOnly() {
+        Device copy = new Device(name, random.nextLong(), Long.MAX_VALUE);
+        copy.takeActsOf(this);
         return copy;
     }
 
@@ -176,18 +190,36 @@ final class Device {
     void takeAllOf(Device other) {
         other.own.flush();
         takeActsOf(other);
+        take(other.replica.feeds().segments());
+    }
+
+    void takeFeed(Device other, long client) {
+        other.replica.feeds().withClient(client).getFirst().branches().forEach(branch -> take(branch.segments()));
+    }
+
+    private void take(List<Segment> segments) {
         Session source = replica.open(key(), /* calling= */ false);
-        other.replica
-                .feeds()
-                .all()
-                .forEach(feed -> feed.branches().forEach(branch -> {
-                    for (int from = 0;
-                            from < branch.length();
-                            from = branch.segmentFrom(from).end()) {
-                        replica.receive(branch.segmentFrom(from), source);
-                    }
-                }));
+        segments.forEach(segment -> replica.receive(segment, source));
         source.close();
+    }
+
+    Compaction compact() {
+        return compact(/* discarding= */ false);
+    }
+
+    Compaction compact(boolean discarding) {
+        Compaction attempt = compactor.whole(discarding);
+        build(attempt);
+        if (attempt.isReady()) {
+            attempt.publish();
+        }
+        return attempt;
+    }
+
+    static void build(Compaction attempt) {
+        for (Optional<Runnable> work = attempt.next(); work.isPresent(); work = attempt.next()) {
+            work.get().run();
+        }
     }
 
     List<Bytes> acts() {
@@ -203,12 +235,16 @@ final class Device {
                 .orElseThrow();
     }
 
-    /** Builds the only document from the commits. */
     Document document() {
+        return document(NOTES);
+    }
+
+    /** Builds a document from the commits. */
+    Document document(String title) {
         own.flush();
         contents.update();
         Document document = new Document(0);
-        CRDT.replay(document, contents.open("notes").readAll().updates()).apply(() -> droppedUpdates++);
+        CRDT.replay(document, contents.open(title).readAll().updates()).apply(() -> droppedUpdates++);
         return document;
     }
 
@@ -217,17 +253,25 @@ final class Device {
     }
 
     void edit(Consumer<Document> edit) {
-        Document document = document();
+        edit(NOTES, edit);
+    }
+
+    void edit(String title, Consumer<Document> edit) {
+        Document document = document(title);
         OwnFeeds.Writer writer = own.current().orElseThrow();
         CRDT.useClient(document, writer.client());
         List<byte[]> updates = new ArrayList<>();
         document.onUpdate((update, origin) -> updates.add(update));
         document.transact(() -> edit.accept(document));
-        commit(updates.getFirst());
+        commit(title, updates.getFirst());
     }
 
     void commit(byte[] update) {
-        own.current().orElseThrow().append(new Change("notes", Bytes.wrap(update)));
+        commit(NOTES, update);
+    }
+
+    private void commit(String title, byte[] update) {
+        own.current().orElseThrow().append(new Change(title, Bytes.wrap(update)));
         own.flush();
     }
 
