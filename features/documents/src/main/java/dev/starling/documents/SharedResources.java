@@ -3,6 +3,7 @@ package dev.starling.documents;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
+import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,11 +16,21 @@ record SharedResources(
         ExchangeQueue exchanges,
         Transfers.Memory partMemory,
         EphemeralStreams.Slots ephemeralSlots,
-        AtomicLong documentsBytes) {
+        AtomicLong documentsBytes)
+        implements HostProtocol {
     /** The documents get one part of the heap. A snapshot or a download needs as much again. */
     private static final int HEAP_PARTS = 3;
 
-    static SharedResources of(Peer peer, ProtocolHost host, HashRandom random) {
+    /** Returns the resources of a peer, which the documents of topics and of spaces share. The first call's generator is used. */
+    static synchronized SharedResources of(Peer peer, ProtocolHost host, HashRandom random) {
+        return host.findProtocol(SharedResources.class).orElseGet(() -> {
+            SharedResources made = create(peer, host, random);
+            host.add(made);
+            return made;
+        });
+    }
+
+    private static SharedResources create(Peer peer, ProtocolHost host, HashRandom random) {
         HeapBudgets budgets = InternalHost.of(host).budgets();
         return new SharedResources(
                 peer,

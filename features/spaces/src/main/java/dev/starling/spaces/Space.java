@@ -187,6 +187,7 @@ public final class Space implements Predicate<PeerId> {
     public Blobs blobs() {
         return new Blobs(driver.files);
     }
+
     // ---- compaction
 
     /**

@@ -51,6 +51,7 @@ final class SpaceDriver {
     private final Peer peer;
     private final ProtocolHost host;
     private final Consumer<String> problems;
+    private final SharedHeap.Share heap;
 
     private final Object lock = new Object();
     final Replica replica;
@@ -78,13 +79,23 @@ final class SpaceDriver {
 
     /** Loads the space from the peer's store, which blocks. */
     SpaceDriver(
-            Peer peer, CommitDocuments.Opener opener, Bytes id, long bytesMax, long quota, Consumer<String> problems) {
+            Peer peer,
+            CommitDocuments.Opener opener,
+            Bytes id,
+            SharedHeap.Share heap,
+            long quota,
+            Consumer<String> problems) {
         this.peer = peer;
         this.problems = problems;
+        this.heap = heap;
         host = ProtocolHost.of(peer);
         changed = new AtomicReference<>(host.pending());
         replica = new Replica(
-                id, peer.identity(), opener.random(), bytesMax, host.store().isPresent());
+                id,
+                peer.identity(),
+                opener.random(),
+                () -> Math.min(quota, heap.bytesMax()),
+                host.store().isPresent());
         own = new OwnFeeds(replica);
         contents = new Contents(replica, own);
         links = new SpaceLinks(this);
@@ -219,6 +230,7 @@ final class SpaceDriver {
             store.save();
         }
         files.settle();
+        heap.set(replica.bytes());
         contents.update();
         contents.takeWithdrawals().forEach(withdrawals);
         if (roster != replica.roster() || (maintenanceNs == Env.NEVER && replica.needsMaintenance())) {
@@ -452,6 +464,7 @@ final class SpaceDriver {
             }
             flush();
             ended = true;
+            heap.set(0);
             if (deleted && store != null) {
                 store.delete();
             }

@@ -55,7 +55,7 @@ final class SpaceFiles {
     private final Replica replica;
     private final Inventory inventory = new Inventory();
     private final long quota;
-    private final long commitBytesMax;
+
     private final long memoryBytesMax;
     private final Set<Answer> refusals = EnumSet.noneOf(Answer.class);
 
@@ -68,7 +68,7 @@ final class SpaceFiles {
     private volatile boolean deleted;
 
     /**
-     * Opens the peer's store, which may block. The replica must still be empty.
+     * Opens the peer's store, which may block.
      *
      * @param quota the limit for the files and the commits together
      */
@@ -76,7 +76,7 @@ final class SpaceFiles {
         this.driver = driver;
         this.quota = quota;
         replica = driver.replica;
-        commitBytesMax = replica.freeBytes();
+
         String storeName = SpaceStore.nameOf(replica);
         LogFolder folder = driver.host()
                 .store()
@@ -295,7 +295,7 @@ final class SpaceFiles {
 
     private void requireFree(long bytes) {
         requireOpen();
-        long commitBytes = commitBytesMax - driver.read(replica::freeBytes);
+        long commitBytes = driver.read(replica::bytes);
         long needed = storedBytes() + bytes;
         if (needed > memoryBytesMax) {
             throw new PeerException(

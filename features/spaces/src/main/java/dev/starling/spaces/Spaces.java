@@ -35,9 +35,6 @@ public final class Spaces {
     /** The id of the protocol between the members of a space. */
     public static final String PROTOCOL = "/starling/spaces/1.0.0";
 
-    /** A space's commits may take this part of the heap. Its open documents share a third. */
-    private static final int HEAP_PARTS = 4;
-
     private static final Duration LOAD_TIMEOUT = Duration.ofHours(1);
     static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -66,6 +63,7 @@ public final class Spaces {
     private final ProtocolHost host;
     private final CommitDocuments.Opener opener;
     private final SpaceIndex index;
+    private final SharedHeap heap;
     private final Pending<Boolean> loaded;
     private final List<Consumer<? super String>> problemListeners = new CopyOnWriteArrayList<>();
     private volatile Keeping keeping = new Keeping(anybody -> false, 0);
@@ -80,6 +78,7 @@ public final class Spaces {
         this.host = host;
         opener = CommitDocuments.FACTORY.on(peer, host);
         index = new SpaceIndex(host);
+        heap = new SharedHeap(InternalHost.of(host).budgets().heapBytes());
         loaded = host.pending();
     }
 
@@ -132,8 +131,8 @@ public final class Spaces {
         }
         if (shared.equals(own)) {
             try {
-                long bytesMax = Math.min(quota, InternalHost.of(host).budgets().heapBytes() / HEAP_PARTS);
-                Space space = new Space(new SpaceDriver(peer, opener, id, bytesMax, quota, this::report));
+
+                Space space = new Space(new SpaceDriver(peer, opener, id, heap.new Share(), quota, this::report));
                 running.add(space);
                 space.driver.start();
                 own.complete(space);
@@ -249,7 +248,7 @@ public final class Spaces {
      * {@linkplain Space#addKeeper added} it, and from then on serves all members. It keeps the spaces that it has, whatever the condition is later.
      *
      * @param from decides on a handler thread whether a peer may bring a new space
-     * @param bytesMax the quota of each new space, with its files; its commits take at most a quarter of the heap
+     * @param bytesMax the quota of each new space, with its files; the commits of all spaces take at most a quarter of the heap
      * @throws IllegalArgumentException if the quota is not positive
      */
     public Spaces keep(Predicate<? super PeerId> from, long bytesMax) {

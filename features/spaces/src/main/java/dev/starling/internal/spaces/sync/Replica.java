@@ -28,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public final class Replica {
 
     private final Identity identity;
     private final RandomGenerator random;
-    private final long bytesMax;
+    private final LongSupplier bytesMax;
     private final boolean hasDisk;
 
     private final ActLog log;
@@ -89,6 +90,11 @@ public final class Replica {
 
     /** @param bytesMax the approximate memory up to which the replica takes commits */
     public Replica(Bytes space, Identity identity, RandomGenerator random, long bytesMax, boolean hasDisk) {
+        this(space, identity, random, () -> bytesMax, hasDisk);
+    }
+
+    /** Creates a replica whose limit depends on others. */
+    public Replica(Bytes space, Identity identity, RandomGenerator random, LongSupplier bytesMax, boolean hasDisk) {
         this.identity = identity;
         this.random = random;
         this.bytesMax = bytesMax;
@@ -139,12 +145,12 @@ public final class Replica {
     }
 
     public long bytesMax() {
-        return bytesMax;
+        return bytesMax.getAsLong();
     }
 
     /** Returns how many more bytes of commits fit. */
     public long freeBytes() {
-        return bytesMax - bytes();
+        return bytesMax() - bytes();
     }
 
     /** Returns the approximate memory use, which the quota limits. */
@@ -279,7 +285,7 @@ public final class Replica {
             Act act = Act.decode(encoded);
             if (!verified
                     && log.find(act.id()).isEmpty()
-                    && (bytes() + pendingBytes + weightOf(encoded)) / headroomFor(act) > bytesMax) {
+                    && (bytes() + pendingBytes + weightOf(encoded)) / headroomFor(act) > bytesMax()) {
                 return Optional.of(Refusal.FULL);
             }
             log.add(act, verified);
@@ -391,7 +397,7 @@ public final class Replica {
     private Optional<Feeds.Growth> addToFeed(Segment segment, boolean verified) {
         boolean isSnapshot = segment.header().isSnapshot();
         Optional<Feeds.Growth> result = feeds.add(segment, verified, more -> {
-            if (!verified && (bytes() + more) / (isSnapshot ? HEADROOM : 1) > bytesMax) {
+            if (!verified && (bytes() + more) / (isSnapshot ? HEADROOM : 1) > bytesMax()) {
                 throw new Full();
             }
         });
