@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the members to call. In a small space, those are all. In a large one, they are the keepers, the next two devices that respond on the
@@ -40,6 +41,11 @@ public final class Neighbours {
     private long deadlineNs = Env.NEVER;
     private int members;
 
+    /** The arguments of the last call of {@link #due}, unless something else has changed since. */
+    private @Nullable Roster lastRoster;
+
+    private Set<Bytes> lastLinked = Set.of();
+
     public Neighbours(Bytes own, RandomGenerator random) {
         this.own = own;
         this.random = random;
@@ -52,6 +58,12 @@ public final class Neighbours {
      * @param linked the devices with which a session is established
      */
     public List<Bytes> due(Roster roster, Set<Bytes> linked, long nowNs) {
+        // The caller asks after each change of the space, whose cost must not depend on the number of members.
+        if (roster == lastRoster && linked.equals(lastLinked) && nowNs < deadlineNs) {
+            return List.of();
+        }
+        lastRoster = roster;
+        lastLinked = Set.copyOf(linked);
         List<Bytes> ring = roster.seats().stream()
                 .map(Roster.Seat::device)
                 .filter(device -> !device.equals(own))
@@ -106,6 +118,7 @@ public final class Neighbours {
 
     /** @param synced whether the session has got as far as exchanging everything */
     public void onEnded(Bytes device, boolean synced, long nowNs) {
+        lastRoster = null;
         calling.remove(device);
         Attempts state = attempts.computeIfAbsent(device, any -> new Attempts());
         state.failures = synced ? 1 : state.failures + 1;
@@ -115,6 +128,7 @@ public final class Neighbours {
 
     /** Ends all pauses, because this device has regained its network or a user waits. */
     public void hurry() {
+        lastRoster = null;
         attempts.values().forEach(state -> {
             state.nextNs = 0;
             state.failures = Math.min(state.failures, 1);
