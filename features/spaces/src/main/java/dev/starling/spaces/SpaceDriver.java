@@ -228,6 +228,8 @@ final class SpaceDriver {
         }
         if (store != null) {
             store.save();
+        } else {
+            var unused = replica.takeUnsaved();
         }
         files.settle();
         heap.set(replica.bytes());
