@@ -45,6 +45,7 @@ import dev.starling.node.profile.Contacts;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
 import dev.starling.programs.jobs.Job;
 import dev.starling.programs.jobs.JobAccess;
@@ -62,6 +63,9 @@ import dev.starling.rpc.RpcMethod;
 import dev.starling.seed.Seed;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.spaces.Role;
+import dev.starling.spaces.Space;
+import dev.starling.spaces.Spaces;
 import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Listing;
@@ -72,6 +76,7 @@ import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -190,6 +195,78 @@ class FeatureWavesTest {
                 }),
                 "internal.libp2p.gossipsub.PeerScore topics",
                 "internal.libp2p.gossipsub.SeenMessages");
+    }
+
+    @Test
+    void a_space_releases_what_its_guests_readers_and_listeners_have_used() throws Exception {
+        Peer founder = waves.peer();
+        Peer outsider = waves.peer();
+        List<Peer> guests = List.of(waves.peer(), waves.peer(), waves.peer(), waves.peer());
+        Space space = Spaces.on(founder).create("Club", "Founder");
+        Multiaddr address = founder.addresses().getFirst();
+        waves.run(
+                wave -> {
+                    // A space admits 16 callers that it does not know.
+                    waves.atOnce(20, _ -> {
+                        try (Stream silent = outsider.open(address, Spaces.PROTOCOL)) {
+                            silent.write(Bytes.fromHex(space.id()).toArray());
+                            silent.readAll(1024);
+                        }
+                    });
+                    String file = space.blobs().add(random(600_000)).reference();
+                    String link = space.invite("Guest", Role.WRITER, terms -> terms.uses(3))
+                            .link();
+                    try (OpenDocument notes = space.document("notes");
+                            Subscription _ = space.onMembers(_ -> {});
+                            Subscription _ = space.onWithdrawal(_ -> {});
+                            Subscription _ = space.receipt().onProgress(_ -> {})) {
+                        notes.edit(document -> document.map("files").set("file", file));
+                        assertThat(waves.atOnce(4, i -> visit(guests.get(i), link, file, ofMillis(1 + 40L * wave), i)))
+                                .isBetween(1, 3);
+                        space.members().stream()
+                                .filter(member -> member.role() == Role.WRITER)
+                                .forEach(space::remove);
+                    }
+                    guests.forEach(guest -> Spaces.on(guest).list().forEach(Spaces.on(guest)::delete));
+                    space.compact();
+                },
+                // A space keeps each act, and the author of each feed.
+                "internal.spaces.sync.Replica items",
+                "internal.spaces.content.Contents readers",
+                "internal.spaces.sync.Replica seenSignals");
+    }
+
+    /** The first guest gives up its join, and the second one its download. */
+    private static void visit(Peer guest, String link, String file, Duration briefly, int number) {
+        Space space = Spaces.on(guest).join(link, number == 0 ? briefly : TIMEOUT);
+        OpenDocument notes = space.document("notes");
+        notes.presence().setLocalState(Map.of("guest", number));
+        notes.edit(document -> document.map("guests").set("last", number));
+        space.blobs().get(file).fetch(number == 1 ? briefly : TIMEOUT);
+    }
+
+    @Test
+    void a_keeper_forgets_the_spaces_that_have_exceeded_its_quota_and_are_deleted() throws Exception {
+        Peer founder = waves.peer();
+        Peer keeper = waves.peer();
+        List<String> problems = new ArrayList<>();
+        Spaces own = Spaces.on(founder).onProblem(_ -> {});
+        Spaces kept = Spaces.on(keeper).keep(founder.peerId()::equals, 100_000).onProblem(problems::add);
+        waves.run(wave -> {
+            problems.clear();
+            Space space = own.create("Club", "Founder");
+            space.addKeeper("Box", keeper.addresses().getFirst());
+            assertThat(space.awaitSynced(TIMEOUT)).isTrue();
+            for (int i = 0; i < 4; i++) {
+                space.document("notes " + i)
+                        .edit(document -> document.map("data").set("data", random(40_000)));
+            }
+            assertThat(space.awaitSynced(TIMEOUT)).isFalse();
+            assertThat(problems).isNotEmpty();
+            world.run(ofMillis(300L * wave));
+            own.delete(space);
+            kept.list().forEach(kept::delete);
+        });
     }
 
     @Test
