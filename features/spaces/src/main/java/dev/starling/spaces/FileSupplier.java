@@ -80,6 +80,11 @@ final class FileSupplier {
         }
     }
 
+    /** Stops offering a file that is no longer complete here. */
+    void withhold(Pin pin) {
+        running.values().forEach(each -> each.supply().withhold(pin));
+    }
+
     void remove(Pin pin) {
         running.values().forEach(each -> each.supply().remove(pin));
         unconfirmed.remove(pin);

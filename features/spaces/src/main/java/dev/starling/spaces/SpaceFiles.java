@@ -2,6 +2,7 @@ package dev.starling.spaces;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalHost;
@@ -55,9 +56,10 @@ final class SpaceFiles {
     private final Replica replica;
     private final Inventory inventory = new Inventory();
     private final long quota;
-
     private final long memoryBytesMax;
     private final Set<Answer> refusals = EnumSet.noneOf(Answer.class);
+    /** A late commit may pin one of these again. The neighbours whose pin has never left would not offer it before their next session. */
+    private final Map<Pin, Boolean> erased = BoundedMap.fifo(4096);
 
     private boolean started;
     private boolean journalIntact = true;
@@ -65,6 +67,10 @@ final class SpaceFiles {
     private boolean tidying;
     private boolean reportedDamage;
     private long retryNs;
+    private long resets;
+    /** No file is erased until a neighbour has confirmed this mark. */
+    private long erasingMark;
+
     private volatile boolean deleted;
 
     /**
@@ -76,7 +82,6 @@ final class SpaceFiles {
         this.driver = driver;
         this.quota = quota;
         replica = driver.replica;
-
         String storeName = SpaceStore.nameOf(replica);
         LogFolder folder = driver.host()
                 .store()
@@ -113,13 +118,25 @@ final class SpaceFiles {
 
     /** Follows the replica's pins. The caller holds the lock. */
     void settle() {
+        // After a load or an undone compaction, commits may be missing. Files without a pin then count as leftovers.
+        boolean releasing = started && resets == replica.feeds().resets();
+        resets = replica.feeds().resets();
+        boolean released = false;
         for (Pin pin : replica.feeds().pins().takeChanged()) {
             if (replica.feeds().pins().contains(pin)) {
                 onPinned(pin, /* isNew= */ started);
-            } else {
+                if (erased.remove(pin) != null) {
+                    supplier.askAgain();
+                }
+            } else if (releasing) {
                 inventory.onUnpinned(pin, replica.version());
                 supplier.remove(pin);
+                released = true;
             }
+        }
+        if (released && !driver.links.linked().isEmpty()) {
+            // Commits that refer to these files again may follow the compaction in the same session.
+            erasingMark = replica.raiseMark();
         }
     }
 
@@ -150,12 +167,16 @@ final class SpaceFiles {
                 inventory.releaseLeftovers(all, today(), replica.version());
             }
         }
-        List<Pin> due = journalIntact ? inventory.erasable(replica::isDurable) : List.of();
+        List<Pin> due = inventory.erasable(this::mayErase);
         if (!due.isEmpty() || !store.isLoaded()) {
             tidying = true;
             tasks.add(() -> tidy(due));
         }
         return Env.NEVER;
+    }
+
+    private boolean mayErase(long version) {
+        return journalIntact && replica.isDurable(version) && driver.links.confirmedMark() >= erasingMark;
     }
 
     private void tidy(List<Pin> due) {
@@ -166,7 +187,11 @@ final class SpaceFiles {
                     due,
                     pin -> driver.read(() -> {
                         driver.flush();
-                        return !driver.hasEnded() && inventory.isErasable(pin, replica::isDurable);
+                        boolean erasable = !driver.hasEnded() && inventory.isErasable(pin, this::mayErase);
+                        if (erasable) {
+                            erased.put(pin, true);
+                        }
+                        return erasable;
                     }));
             done = true;
         } catch (IOException | PeerException failed) {
@@ -230,13 +255,19 @@ final class SpaceFiles {
 
     private void put(Copy copy) {
         inventory.put(copy);
+        if (!copy.complete()) {
+            supplier.withhold(copy.pin());
+        }
         if (replica.feeds().pins().contains(copy.pin())) {
             onPinned(copy.pin(), /* isNew= */ false);
         }
     }
 
     void remove(Pin pin) {
-        driver.change(() -> inventory.remove(pin));
+        driver.change(() -> {
+            inventory.remove(pin);
+            supplier.withhold(pin);
+        });
     }
 
     void onDamage() {

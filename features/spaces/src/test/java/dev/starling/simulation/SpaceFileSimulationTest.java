@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 
-/** A writer adds files under all faults, a keeper collects them, and a reader fetches them. */
+/** A writer adds files under all faults, a keeper collects them, and a reader fetches them. In the end, the writer deletes them. */
 @Tag("large")
 class SpaceFileSimulationTest {
     private static final int FILES = 5;
@@ -61,7 +61,22 @@ class SpaceFileSimulationTest {
                             SpaceFileStepsTest.call(simulation, node, () -> SpaceFileStepsTest.read(space, reference)))
                     .isEqualTo(content));
         }
+        checkFreeing(simulation);
         Baseline.check(simulation, () -> {}, SpaceStepsTest.SESSIONS);
+    }
+
+    private void checkFreeing(Simulation simulation) {
+        try (OpenDocument album =
+                Optional.ofNullable(spaces.get("ann")).orElseThrow().document("album")) {
+            album.edit(document ->
+                    document.array("files").delete(0, document.array("files").size()));
+        }
+        simulation.eventually(
+                "all have erased the files",
+                ofMinutes(20),
+                () -> spaces.forEach((name, space) -> assertThat(posted.keySet())
+                        .as(name)
+                        .noneMatch(reference -> space.blobs().get(reference).isLocal())));
     }
 
     private Spaces open(Variety variety, Node node) {

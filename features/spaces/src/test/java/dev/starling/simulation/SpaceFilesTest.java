@@ -588,6 +588,88 @@ class SpaceFilesTest {
         assertThat(box.blob(video).isLocal()).isTrue();
     }
 
+    // ---- freeing space
+
+    private static void delete(Machine writer, String name) {
+        writer.space().document("album").edit(document -> document.map("files").delete(name));
+    }
+
+    @Test
+    void deleting_the_last_reference_frees_the_space_on_every_device() {
+        Machine box = addKeeper(64 << 20);
+        Machine cat = new Machine("cat").join(READER);
+        String photo = bob.join(WRITER).post("photo", PHOTO);
+        String other = bob.post("other", PHOTO);
+        family.document("favourites").edit(document -> document.text("note").insert(0, "See " + other + "!"));
+        ann.fetch(photo);
+        cat.read(photo, 0, 1);
+        assertThat(isKept(bob)).isTrue();
+        cat.host.crash();
+
+        delete(bob, "photo");
+        delete(bob, "other");
+        world.run(ofMinutes(5));
+        cat.start();
+        world.run(ofMinutes(1));
+
+        assertThat(ann.files()).isEmpty();
+        assertThat(cat.files()).isEmpty();
+        for (Machine holder : List.of(bob, box)) {
+            assertThat(holder.files()).hasSize(1);
+            assertThat(holder.space().blobs().storedBytes()).isEqualTo(new Layout(pinOf(other)).storedBytes());
+        }
+        assertThat(cat.read(other)).isEqualTo(PHOTO);
+    }
+
+    @Test
+    void a_full_keeper_takes_a_refused_file_when_another_is_deleted() {
+        Machine box = addKeeper(1 << 20);
+        ann.post("first", PHOTO);
+        assertThat(isKept(ann)).isTrue();
+        String second = ann.post("second", PHOTO);
+        assertThat(isKept(ann)).isFalse();
+
+        delete(ann, "first");
+        ann.run(family::compact);
+
+        assertThat(isKept(ann)).isTrue();
+        assertThat(box.blob(second).isLocal()).isTrue();
+    }
+
+    @Test
+    void a_compaction_that_is_not_durable_erases_nothing() {
+        String photo = ann.post("photo", PHOTO);
+        assertThat(family.receipt().await(Receipt.Progress::saved, TIMEOUT)).isTrue();
+        ann.host.fillDisk(ofMinutes(1));
+
+        delete(ann, "photo");
+        ann.run(family::compact);
+        world.run(TIMEOUT);
+
+        assertThat(ann.blob(photo).isLocal()).isTrue();
+        world.run(ofMinutes(3));
+        assertThat(ann.files()).isEmpty();
+    }
+
+    @Test
+    void a_keeper_regains_an_erased_file_to_which_an_offline_edit_refers() {
+        Machine box = addKeeper(64 << 20);
+        String photo = ann.post("photo", PHOTO);
+        bob.join(WRITER).fetch(photo);
+        bob.host.disconnect(ofMinutes(2));
+        bob.space()
+                .document("favourites")
+                .edit(document -> document.map("files").set("best", photo));
+        delete(ann, "photo");
+        ann.run(family::compact);
+        world.run(TIMEOUT);
+        assertThat(box.files()).isEmpty();
+
+        world.run(ofMinutes(15));
+
+        assertThat(box.blob(photo).isLocal()).isTrue();
+    }
+
     // ---- the disk
 
     @Test

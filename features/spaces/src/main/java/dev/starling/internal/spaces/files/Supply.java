@@ -96,11 +96,16 @@ public final class Supply {
         }
     }
 
-    /** Forgets a file, because the neighbour has it or its pin has left. */
-    public void remove(Pin pin) {
+    /** Stops offering a file until it is {@linkplain #add added} again. It is still owed. */
+    public void withhold(Pin pin) {
         queue.remove(pin);
         offered.remove(pin);
         failed.remove(pin);
+    }
+
+    /** Forgets a file, because the neighbour has it or its pin has left. */
+    public void remove(Pin pin) {
+        withhold(pin);
         Pinned file = owed.remove(pin);
         if (file != null) {
             owedByMark.remove(file);
