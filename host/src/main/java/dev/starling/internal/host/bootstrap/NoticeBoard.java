@@ -12,6 +12,7 @@ import dev.starling.internal.core.encoding.ProtoWriter;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Stream;
@@ -25,6 +26,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
@@ -65,6 +67,8 @@ public final class NoticeBoard {
     private final ProtocolHost host;
     /** Two copies, because a damaged one would let a removed machine in until the fleet's key holder posts its notice again. */
     private final List<ProtocolStore> copies;
+    /** The store of the copies. One that the host gets later does not have them. */
+    private final Optional<PeerStore> store;
     /** By the tag of the author, the oldest first. */
     private final SequencedMap<Bytes, Notice> notices = new LinkedHashMap<>();
 
@@ -72,6 +76,7 @@ public final class NoticeBoard {
 
     private NoticeBoard(ProtocolHost host) {
         this.host = host;
+        store = host.store();
         copies = List.of(host.protocolStore("notices"), host.protocolStore("notices-copy"));
         Bytes stored = copies.stream()
                 .map(ProtocolStore::readBlob)
@@ -167,7 +172,7 @@ public final class NoticeBoard {
         if (request.content().isEmpty()) {
             stream.write(select(request.author(), request.readers()));
         } else if (put(request) && awaitDurable()) {
-            stream.write(new byte[] {host.store().isPresent() ? STORED : IN_MEMORY});
+            stream.write(new byte[] {store.isPresent() ? STORED : IN_MEMORY});
         }
     }
 
@@ -254,7 +259,7 @@ public final class NoticeBoard {
 
     private boolean awaitDurable() {
         Pending<Boolean> durable = host.pending();
-        host.store().ifPresentOrElse(state -> state.whenDurable(durable::complete), () -> durable.complete(true));
+        store.ifPresentOrElse(state -> state.whenDurable(durable::complete), () -> durable.complete(true));
         return durable.await(TIMEOUT).orElse(false);
     }
 

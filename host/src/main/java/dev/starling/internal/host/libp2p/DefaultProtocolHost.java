@@ -493,6 +493,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public void attachStore(PeerStore store) {
+        host.attachStore(store);
+    }
+
+    @Override
     public Optional<PeerStore> store() {
         return host.store();
     }

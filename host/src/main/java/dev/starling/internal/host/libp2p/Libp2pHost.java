@@ -89,6 +89,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final PeerRecordCache records = new PeerRecordCache();
     private final HandshakeCredentials credentials;
     private volatile @Nullable LocalDiscovery discovery;
+    private volatile @Nullable InternalStore protocolsStore;
     volatile boolean closed;
     final SecurityProtocolCache security;
     final StreamShares streamShares;
@@ -105,6 +106,7 @@ public final class Libp2pHost implements AutoCloseable {
                             + options.peerOptions().security());
         }
         this.options = options;
+        protocolsStore = options.peerOptions().store();
         security = new SecurityProtocolCache(options.peerOptions().security());
         streamShares = new StreamShares(
                 options.peerOptions().resources().system().streams().in());
@@ -304,12 +306,19 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     Optional<PeerStore> store() {
-        return Optional.ofNullable(options.peerOptions().store());
+        return Optional.ofNullable(protocolsStore);
+    }
+
+    void attachStore(PeerStore store) {
+        if (protocolsStore != null) {
+            throw new IllegalStateException("the host has a store already");
+        }
+        protocolsStore = InternalStore.of(store);
     }
 
     /** Returns the storage area with the given name, which is the same object each time, even without a store. */
     InternalProtocolStore protocolStore(String name) {
-        InternalStore store = options.peerOptions().store();
+        InternalStore store = protocolsStore;
         return protocolStores.computeIfAbsent(
                 name, key -> store == null ? new MemoryProtocolStore() : store.protocolStore(key));
     }

@@ -23,6 +23,7 @@ import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkAcceptor;
@@ -70,6 +71,12 @@ public interface InternalHost extends ProtocolHost {
 
     @Override
     InternalProtocolStore protocolStore(String name);
+
+    /**
+     * Gives a running host that has no store one for the protocols that start later. Storage areas that are in use stay in memory. The
+     * caller closes the store after the peer.
+     */
+    void attachStore(PeerStore store);
 
     // ---- threads and handlers
 
