@@ -8,6 +8,7 @@ import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.spaces.acts.Wire;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a guest needs to join.
@@ -21,6 +22,14 @@ record Link(Bytes space, Bytes invitation, Identity key, List<Multiaddr> contact
 
     static boolean isLink(String text) {
         return text.contains(PREFIX);
+    }
+
+    Link alsoAt(List<Multiaddr> more) {
+        return new Link(
+                space,
+                invitation,
+                key,
+                Stream.concat(more.stream(), contacts.stream()).toList());
     }
 
     String text() {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -221,6 +222,17 @@ public final class Space implements Predicate<PeerId> {
     /** Blocks until this replica and another one have exchanged everything, and each that has a store has made it durable. Returns false after the timeout. */
     public boolean awaitSynced(Duration timeout) {
         return driver.awaitSynced(timeout);
+    }
+
+    /** Returns the devices and keepers with which this replica is exchanging changes now. */
+    public Set<PeerId> connected() {
+        return driver.read(() ->
+                driver.links.linked().stream().map(SpaceDriver::peerOf).collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /** Returns the size in bytes of this replica's history, as its quota counts it. Files are not included. */
+    public long historyBytes() {
+        return driver.read(replica::bytes);
     }
 
     private Receipt change(Runnable changing) {

@@ -1,6 +1,7 @@
 package dev.starling.spaces;
 
 import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.documents.commits.CommitDocuments;
@@ -181,12 +182,21 @@ public final class Spaces {
      *     message that says what is missing; with {@code PROTOCOL} if the code is wrong; or with {@code STORAGE}
      */
     public Space join(String invitation, Duration timeout) {
+        return join(invitation, List.of(), timeout);
+    }
+
+    /**
+     * Like {@link #join(String, Duration)}, and also asks members that the link does not name. An old recovery link may need that.
+     *
+     * @param members addresses that end with a peer id, or only such ids
+     */
+    public Space join(String invitation, List<Multiaddr> members, Duration timeout) {
         long startNs = host.eventLoop().nowNs();
         Link link = Link.parse(
                 Link.isLink(invitation) ? invitation : Codes.redeem(peer, Code.parseUserInput(invitation), timeout));
         Space space = add(link.space(), Long.MAX_VALUE);
         try {
-            new Joining(space.driver, link)
+            new Joining(space.driver, link.alsoAt(members))
                     .run(timeout.minusNanos(host.eventLoop().nowNs() - startNs));
         } finally {
             discardIfEmpty(space);
