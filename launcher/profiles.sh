@@ -90,7 +90,7 @@ select_profile() { # select_profile ARGUMENT…
     'cursors '*) use general standard short server cursors native-curves ;;
     'interop '* | 'bench '*) use general standard benchmark native-curves ;;
     # DeclarationsTest requires a pattern for every command, so that none lacks the optimizing compiler by omission.
-    'init '* | 'pair '* | 'fleet '* | 'status '* | 'service '* | 'publish '*) use general standard short native-curves ;;
+    'init '* | 'pair '* | 'fleet '* | 'space '* | 'status '* | 'service '* | 'publish '*) use general standard short native-curves ;;
     'netcheck '* | 'find '* | 'name '* | 'compute '* | 'volunteer '* | 'gnutella '* | 'napster '*) use general standard short native-curves ;;
     *) use general standard short native-curves ;;
   esac

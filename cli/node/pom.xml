@@ -20,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-documents</artifactId>
+      <artifactId>starling-spaces</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

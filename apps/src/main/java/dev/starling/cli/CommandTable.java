@@ -40,6 +40,7 @@ import dev.starling.cli.key.KeyCommand;
 import dev.starling.cli.netcheck.NetcheckCommand;
 import dev.starling.cli.profile.ProfileUse;
 import dev.starling.cli.seed.SeedCommand;
+import dev.starling.cli.space.SpaceCommand;
 import dev.starling.cli.topic.ChatCommand;
 import dev.starling.cli.topic.CursorsCommand;
 import dev.starling.cli.topic.RoomsCommand;
@@ -120,6 +121,7 @@ final class CommandTable {
                     command("chat", HOST, ChatCommand::new),
                     command("cursors", HOST.and(ICE), CursorsCommand::new),
                     command("rooms", NONE, RoomsCommand::new),
+                    command("space", HOST, SpaceCommand::new),
                     command("topic", HOST, TopicCommand::new),
                     command("subscribe", GROUP, SubscribeCommand::new),
                     command("publish", GROUP, PublishCommand::new),

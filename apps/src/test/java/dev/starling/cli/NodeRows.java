@@ -23,6 +23,10 @@ final class NodeRows {
                         tunnels("forward 127.0.0.1:9 ssh --stdio"),
                         tunnels("up"),
                         services(),
+                        spaces(),
+                        hostSettings("space list"),
+                        streamAddresses("space list --listen"),
+                        streamAddresses("space list --bootstrap"),
                         Stream.of("chat room", "expose 22", "forward", "host", "ipfs gateway", "seed", "up")
                                 .map(start -> row(start + " --drain-timeout never", "--drain-timeout", "never")),
                         Stream.of(
@@ -55,6 +59,28 @@ final class NodeRows {
                         row("id --announce nowhere", "nowhere"),
                         row("id --state " + EMPTY, "--state"),
                         row("pair laptop --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://")));
+    }
+
+    private static Stream<Arguments> spaces() {
+        return Stream.of(
+                row("space invite family Bob --role boss", "boss", "reader, writer or administrator"),
+                row("space invite family Bob --uses 0", "--uses", "0"),
+                row("space invite family Bob --code --uses 2", "--code", "--uses"),
+                row("space invite family Bob --device", "--device"),
+                row("space invite family Bob --expires never", "--expires", "never"),
+                row("space role family Bob keeper", "keeper"),
+                row("space remove family", "MEMBER"),
+                row("space join", "stdin"),
+                row("space join --member 12D3KooWnobody", "--member", "12D3KooWnobody"),
+                row("space create family --name " + EMPTY, "--name", "blank"),
+                row("space uphold family 12D3KooWnobody", "DEVICE", "12D3KooWnobody"),
+                row("space uphold family --remover me", "--remover", "me"),
+                row("chat --space family --name Ann", "--name", "--space"),
+                row("cursors --space family --open", "--open", "--space"),
+                row("up --keep-allow fleet:al", "--keep-allow", "fleet:al"),
+                row("up --keep-limit 0", "--keep-limit"),
+                row("seed --keep-allow ann", "--keep-allow", "--relay"),
+                row("seed --all --keep-limit much", "--keep-limit", "much"));
     }
 
     private static Stream<Arguments> tunnels(String start) {

@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
-                    + "\"streams\",\"reason\",\"quic\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
+                    + "\"streams\",\"reason\",\"quic\"}],\"counters\",\"spaces\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
                     + " {\"event\":\"tunnel\",\"name\",\"role\",…}, and the events \"problem\", \"removal\", \"inbox\", \"file\" and \"messages\"."
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})

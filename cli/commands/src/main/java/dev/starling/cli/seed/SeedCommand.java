@@ -16,11 +16,17 @@ import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.SrpNetworkOptions;
+import dev.starling.cli.space.KeeperOptions;
+import dev.starling.cli.space.SpaceFields;
+import dev.starling.cli.space.SpaceService;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.host.netcheck.AddressScope;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.SeedFolder;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.node.spaces.HeldSpaces;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
 import dev.starling.seed.SeedOptions;
@@ -110,6 +116,9 @@ public final class SeedCommand extends CliCommand {
 
     @Mixin
     private final AdmissionOptions admission = new AdmissionOptions();
+
+    @Mixin
+    private final KeeperOptions keeper = new KeeperOptions();
 
     @Option(
             names = "--all",
@@ -206,6 +215,11 @@ public final class SeedCommand extends CliCommand {
             wormhole.enable();
         }
         relay.checkListeners(this);
+        keeper.check(this);
+        if (!keeper.allowed().isEmpty() && (ephemeral || !relay.enabled())) {
+            throw usage("--keep-allow needs a stored state and the relay's listeners; "
+                    + (ephemeral ? "leave out --ephemeral" : "add --relay or --all"));
+        }
         long userRate = relay.bytesPerSecond();
         return new ServiceSettings(
                 operations.level(),
@@ -311,7 +325,7 @@ public final class SeedCommand extends CliCommand {
             RunningServices services = new RunningServices(seed);
             SeedBanner banner =
                     new SeedBanner(seed, turn.saveGeneratedUser(seed), plan.announced, supervisor.monitoring());
-            session.showStatus("seed");
+            keepSpaces(session, console);
             configurationFile()
                     .ifPresent(
                             file -> supervisor.reloadOnHangup(this, file, () -> reload(plan.fixedOptions), services));
@@ -324,6 +338,22 @@ public final class SeedCommand extends CliCommand {
             session.stop().check();
         }
     }
+
+    private void keepSpaces(HostSession session, Console console) {
+        HeldSpaces spaces = new HeldSpaces(session.peer(), Optional.empty(), console::note);
+        List<String> allowed = keeper.allowed();
+        if (!allowed.isEmpty()) {
+            Contacts contacts = Contacts.readOrNone(shell().environment());
+            contacts.warningsFor("keep-allow", allowed).forEach(console::note);
+            spaces.keep(TunnelDeclaration.rule(allowed, contacts), keeper.limitBytes());
+        }
+        session.showStatus(
+                "seed",
+                () -> Optional.of(new StatusFields(SpaceFields.of(spaces))),
+                Map.of(SpaceService.NAME_AT_SEED, new SpaceService(spaces)));
+    }
+
+    record StatusFields(Optional<List<SpaceFields>> spaces) {}
 
     private static void logProblem(Console console, NodeLog log, System.Logger.Level level, String line) {
         if (log.isEnabled() && level == System.Logger.Level.INFO) {

@@ -79,9 +79,16 @@ public final class DiscoveryOptions {
                 && UserFolders.of(shell.environment())
                         .filter(UserFolders::hasIdentity)
                         .isPresent()) {
+            joinDht(peer);
+            gossip.discovery(Dht.on(peer).topicDiscovery());
+        }
+    }
+
+    /** Lets the peer find others by their ids, if it has bootstrap peers. */
+    public void joinDht(Peer peer) {
+        if (hasBootstrap()) {
             boolean nearby = privateAddresses || bootstrap.addresses().stream().allMatch(DiscoveryOptions::isLoopback);
             DhtMode.CLIENT.join(peer, nearby);
-            gossip.discovery(Dht.on(peer).topicDiscovery());
         }
     }
 

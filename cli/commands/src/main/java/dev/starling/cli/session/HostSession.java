@@ -18,6 +18,7 @@ import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
 import dev.starling.internal.store.state.KeyFile;
 import dev.starling.net.StateFolder;
+import dev.starling.node.host.LocalService;
 import dev.starling.node.host.Registration;
 import dev.starling.node.host.RunningPeers;
 import dev.starling.node.profile.RememberedPeersFile;
@@ -35,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -96,7 +98,7 @@ public final class HostSession implements AutoCloseable {
         }
 
         /** Uses the signal handlers that the command has already installed. */
-        Builder stoppedBy(StopSignal signal) {
+        public Builder stoppedBy(StopSignal signal) {
             stop = signal;
             return this;
         }
@@ -368,10 +370,20 @@ public final class HostSession implements AutoCloseable {
 
     /** Lets {@code starling status} describe the peer under this name, until the session closes. */
     public void showStatus(String command) {
+        showStatus(command, Optional::empty, Map.of());
+    }
+
+    /**
+     * Like {@link #showStatus(String)}, and runs services for the user's other commands.
+     *
+     * @param details returns a record with further keys
+     */
+    public void showStatus(String command, Supplier<Optional<Record>> details, Map<String, LocalService> services) {
         PeerStatusLine line = new PeerStatusLine(command, world, peer);
+        Supplier<String> text = () -> line.text(details.get());
         status = share == null
-                ? RunningPeers.serve(shell.environment(), settings.state, line::text)
-                : share.showStatus(shell.environment(), line::text);
+                ? RunningPeers.serve(shell.environment(), settings.state, text, services)
+                : share.showStatus(shell.environment(), text, services);
     }
 
     /** Makes SIGTERM drain this session when it closes. Any other end closes it at once. */

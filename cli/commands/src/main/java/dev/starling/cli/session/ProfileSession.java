@@ -12,6 +12,7 @@ import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ControlClient;
 import dev.starling.node.host.HostStatus;
+import dev.starling.node.host.LocalService;
 import dev.starling.node.host.MovableServices;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
@@ -173,10 +174,17 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
      * @param details returns a record with the contacts, the tunnels and the problems
      */
     public Registration showStatus(String name, ListeningHost host, Supplier<Record> details) {
+        return showStatus(name, host, details, Map.of());
+    }
+
+    /** Like {@link #showStatus(String, ListeningHost, Supplier)}, and runs services for the user's other commands. */
+    public Registration showStatus(
+            String name, ListeningHost host, Supplier<Record> details, Map<String, LocalService> local) {
+        process.ifPresent(self -> self.offer(local));
         PeerStatusLine peer = new PeerStatusLine(name, host.world(), host.peer());
         Supplier<String> line = () -> peer.text(Optional.of(details.get()));
         return process.map(self -> self.showPeer(shell.environment(), () -> List.of(line.get())))
-                .orElseGet(() -> RunningPeers.serve(shell.environment(), settings.state(), line));
+                .orElseGet(() -> RunningPeers.serve(shell.environment(), settings.state(), line, local));
     }
 
     /** Returns the state of the contacts and tunnels of each host in this process. */

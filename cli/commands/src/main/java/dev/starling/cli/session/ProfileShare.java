@@ -4,6 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.identity.Identity;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.host.LocalService;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.host.Registration;
@@ -112,7 +113,9 @@ public final class ProfileShare implements AutoCloseable {
     }
 
     /** Adds the peer's own line to the response to {@code starling status}, until the result is closed. */
-    Registration showStatus(Map<String, String> environment, Supplier<String> line) {
+    Registration showStatus(
+            Map<String, String> environment, Supplier<String> line, Map<String, LocalService> services) {
+        process.offer(services);
         boolean servesOthers = isHost();
         return process.showPeer(
                 environment,
@@ -131,7 +134,7 @@ public final class ProfileShare implements AutoCloseable {
     }
 
     /** Replaces the warning at a takeover with a task that does not block. After a takeover, the task runs at once. */
-    synchronized void onTakeover(Runnable task) {
+    public synchronized void onTakeover(Runnable task) {
         afterTakeover = task;
         if (takenOver) {
             task.run();

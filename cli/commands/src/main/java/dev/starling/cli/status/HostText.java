@@ -3,6 +3,7 @@ package dev.starling.cli.status;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.space.SpaceFields;
 import dev.starling.encoding.Multiaddr;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +51,15 @@ public final class HostText {
         if (status.path("links").asLong() > 0) {
             lines.add("links        " + status.path("links").asLong() + " of the Stream Relay Protocol, NAT "
                     + status.path("natType").asString());
+        }
+        for (JsonNode space : status.path("spaces")) {
+            lines.add("space        "
+                    + TerminalText.inline(SpaceFields.text(
+                            space.path("id").asString(),
+                            space.path("name").asString(),
+                            space.path("role").asString(),
+                            space.path("connected").asInt(),
+                            space.path("bytes").asLong())));
         }
         JsonNode connections = status.path("connections");
         lines.add("connections  " + connections.size());

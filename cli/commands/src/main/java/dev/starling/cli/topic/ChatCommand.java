@@ -16,6 +16,7 @@ import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.space.SpaceSession;
 import dev.starling.cli.transfer.ContactTarget;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  starling chat --with laptop",
+            "  starling chat --space family",
             "  starling chat kitchen --mdns",
             "  starling chat kitchen --bootstrap /ip4/127.0.0.1/tcp/4001 --name ann --secret-file kitchen.txt",
             "  echo 'the build is green' | starling chat team --name ci --bootstrap /ip4/192.0.2.7/tcp/9001"
@@ -71,7 +73,7 @@ public final class ChatCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "ROOM",
             description =
-                    "The room's name; peers that give the same name and secret chat together. Required without --with.")
+                    "The room's name; peers that give the same name and secret chat together. Required without --with or --space, whose default is lobby.")
     private @Nullable String room;
 
     @OptionTraits(OptionTrait.NAMES_CONTACTS)
@@ -147,6 +149,9 @@ public final class ChatCommand extends CliCommand {
     @Override
     public int run(Console console) {
         checkValues();
+        if (roomOptions.space != null && !ContactTarget.isTyped(this, "--with")) {
+            return chatIn(roomOptions.space, console);
+        }
         if (contact != null && (room == null || ContactTarget.isTyped(this, "--with"))) {
             return chatWith(contact, console);
         }
@@ -192,6 +197,15 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
+    private int chatIn(String space, Console console) {
+        try (SpaceSession session = roomOptions.openSpace(
+                this, console, settings, company, "--secret-file", "--name", "--into", "--relay-url")) {
+            return new SpaceConversation(
+                            shell(), console, session, space, room == null ? "lobby" : room, settings.timeout())
+                    .run(commands || shell().worlds().isInteractive());
+        }
+    }
+
     private int chatWith(String contactName, Console console) {
         if (room != null) {
             throw usage("--with opens a private chat, which has no room; leave out \"" + room + "\" or --with");
@@ -200,7 +214,7 @@ public final class ChatCommand extends CliCommand {
                 this,
                 "--with",
                 contactName,
-                List.of("--secret-file", "--open", "--ephemeral", "--into", "--relay-url"));
+                List.of("--secret-file", "--open", "--ephemeral", "--into", "--relay-url", "--space"));
         try (ProfileSession session = target.open(this, console, settings)) {
             boolean acceptsCommands = commands || shell().worlds().isInteractive();
             return new ContactConversation(

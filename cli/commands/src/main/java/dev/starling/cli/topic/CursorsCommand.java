@@ -14,6 +14,8 @@ import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.space.RoomRequests;
+import dev.starling.cli.space.SpaceSession;
 import dev.starling.cli.terminal.QrCodeRenderer;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
@@ -26,6 +28,7 @@ import dev.starling.internal.core.util.Ports;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.RoomServer;
+import dev.starling.node.control.ControlFrame.Message;
 import dev.starling.node.rooms.browser.WebRtcRoom;
 import dev.starling.peer.Peer;
 import java.io.IOException;
@@ -40,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +68,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  starling cursors kitchen",
             "  starling cursors kitchen --mdns",
+            "  starling cursors --space family",
             "  starling cursors team --secret-file team.txt --origin https://example.org"
         })
 public final class CursorsCommand extends CliCommand {
@@ -150,12 +155,69 @@ public final class CursorsCommand extends CliCommand {
     @Override
     public int run(Console console) {
         checkValues();
+        if (roomOptions.space != null) {
+            return serveIn(roomOptions.space, console);
+        }
         webRtc.check(this, company.hasBootstrap());
         if (webRtc.export(console)) {
             return ExitCode.DONE;
         }
         try (LocalRoom local = roomOptions.open(this, console, settings, room)) {
             return run(local, console);
+        }
+    }
+
+    /** The process that holds the spaces serves the page. Its successor takes the same port. */
+    private int serveIn(String space, Console console) {
+        try (SpaceSession session = roomOptions.openSpace(
+                this,
+                console,
+                settings,
+                company,
+                "--ice",
+                "--turn-secret-file",
+                "--export",
+                "--static-url",
+                "--y-webrtc")) {
+            String password = roomOptions.pagePassword(this);
+            checkPassword(password);
+            AtomicInteger bound = new AtomicInteger();
+            AtomicReference<Message> people = new AtomicReference<>();
+            session.follow(
+                    () -> {
+                        String wanted = String.valueOf(bound.get() == 0 ? port : bound.get());
+                        String url = reachedAt(RoomRequests.PORT).getFirst();
+                        List<String> arguments =
+                                new ArrayList<>(List.of(space, room, password, host.toString(), wanted, url));
+                        arguments.addAll(allowed());
+                        return SpaceSession.request(RoomRequests.PAGE, settings.timeout(), arguments);
+                    },
+                    event -> {
+                        int number = Integer.parseInt(event.argument(0));
+                        if (event.is(RoomRequests.PAGE) && bound.getAndSet(number) == 0) {
+                            printInSpace(number, event.argument(1), password, console);
+                        } else if (event.is(RoomRequests.PEOPLE)
+                                && console.json()
+                                && !event.equals(people.getAndSet(event))) {
+                            console.out().lineNow(new PeopleEvent(room, number, Integer.parseInt(event.argument(1))));
+                        }
+                    });
+            session.stop().await();
+            return ExitCode.DONE;
+        }
+    }
+
+    private void printInSpace(int boundPort, String peer, String password, Console console) {
+        String origin = reachedAt(String.valueOf(boundPort)).getFirst();
+        String rest = "/" + encoded(room) + "#" + encoded(password);
+        String url = (isProtected(origin) ? origin : origin.replaceFirst("^http", "https")) + rest;
+        console.note("a browser with this link acts in your name, so use it only on your own devices");
+        console.result(
+                () -> new PageEvent(room, url, boundPort, "/p2p/" + peer, ""),
+                () -> (shell().outIsTerminal() ? qrCode(url, !isProtected(origin)) : "")
+                        + console.paint().strong(url));
+        if (host.toString().equals(PageHost.EVERYWHERE) && shell().errIsTerminal()) {
+            console.note("here: http://localhost:" + boundPort + rest);
         }
     }
 

@@ -11,6 +11,7 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ResumeOptions;
 import dev.starling.cli.session.TunnelHostOptions;
+import dev.starling.cli.space.KeeperOptions;
 import dev.starling.cli.transfer.InboxOptions;
 import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
@@ -24,6 +25,7 @@ import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.node.service.Installation;
 import dev.starling.node.service.ServiceProcess;
+import dev.starling.node.spaces.HeldSpaces;
 import dev.starling.peer.PeerException;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs the [expose.NAME] and [forward.NAME] tables of the configuration file, and applies changes of that file"
                     + " and of the contacts within two seconds, or on SIGHUP. Your other commands use its connections, so"
-                    + " they start quickly. 'starling service install' starts it at each login."
+                    + " they start quickly. It keeps your spaces in step. 'starling service install' starts it at each login."
                     + " A mistake stops only the part that has it, and 'starling status' shows it.",
             "",
             "Runs until Ctrl-C or SIGTERM. With --json the first line is {\"event\":\"listening\",\"peerId\",\"addrs\","
@@ -65,6 +67,9 @@ public final class UpCommand extends CliCommand {
     private final InboxOptions inbox = new InboxOptions();
 
     @Mixin
+    private final KeeperOptions keeper = new KeeperOptions();
+
+    @Mixin
     private final ResumeOptions resume = new ResumeOptions();
 
     @Mixin
@@ -85,6 +90,7 @@ public final class UpCommand extends CliCommand {
     @Override
     public void checkValues() {
         inbox.check(this);
+        keeper.check(this);
         settings.check(this);
     }
 
@@ -104,10 +110,11 @@ public final class UpCommand extends CliCommand {
         state.ifPresent(FolderLocation::requireDisk);
         try (UpWatchdog watchdog = new UpWatchdog(Installation.ofProcess(), shell().err(), Runtime.getRuntime()::halt);
                 ServiceProcess service = new ServiceProcess(shell().environment(), console::note);
+                UpSpaces spaces = new UpSpaces();
                 ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.UP)) {
             session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
             connect(session);
-            UpParts parts = new UpParts(this, console, session);
+            UpParts parts = new UpParts(this, console, session, spaces.open(shell(), session));
             state.ifPresent(location -> location.remember(session.log()::note));
             try (UpRun run = new UpRun(this, console, session, settings, initial, applied, parts)) {
                 run.serve(
@@ -190,7 +197,26 @@ public final class UpCommand extends CliCommand {
                 relay,
                 settings.joinTimeout(),
                 Optional.ofNullable(settings.trust));
-        return new UpSettings(TunnelTables.of(configuration()), inbox, host, drain, resume.timeout(), configuration());
+        return new UpSettings(
+                TunnelTables.of(configuration()), inbox, keeper, host, drain, resume.timeout(), configuration());
+    }
+
+    /** Closes the folder of the spaces, which must follow the end of the host that uses it. */
+    private static final class UpSpaces implements AutoCloseable {
+        private Optional<HeldSpaces> held = Optional.empty();
+
+        HeldSpaces open(Shell shell, ProfileSession session) {
+            held = Optional.of(new HeldSpaces(
+                    session.ownHosts().getFirst().peer(),
+                    session.process().flatMap(_ -> UserFolders.of(shell.environment())),
+                    session.log()::note));
+            return held.get();
+        }
+
+        @Override
+        public void close() {
+            held.ifPresent(HeldSpaces::close);
+        }
     }
 
     private static void requireNoOther(ProfileProcess process) {

@@ -7,7 +7,9 @@ import dev.starling.node.chat.ChatService;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.Registration;
 import dev.starling.node.inbox.Inbox;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.node.spaces.HeldSpaces;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +20,12 @@ final class UpParts {
     private final CliCommand command;
     private final Console console;
     private final ProfileSession session;
+    final HeldSpaces spaces;
     private @Nullable ChatService chats;
     private volatile Optional<Inbox> inbox = Optional.empty();
 
-    UpParts(CliCommand command, Console console, ProfileSession session) {
+    UpParts(CliCommand command, Console console, ProfileSession session, HeldSpaces spaces) {
+        this.spaces = spaces;
         this.command = command;
         this.console = console;
         this.session = session;
@@ -36,6 +40,18 @@ final class UpParts {
             settings.inbox()
                     .part(command, console, session, allowed, open -> inbox = open)
                     .ifPresent(parts::add);
+        }
+        List<String> keptFor =
+                settings.hasKeeperMistake() ? List.of() : settings.keeper().allowed();
+        if (!keptFor.isEmpty() || spaces.mayExist()) {
+            long limitBytes = settings.keeper().limitBytes();
+            parts.add(new OptionalParts.Part("the spaces' replication", List.of(keptFor, limitBytes), () -> {
+                spaces.keep(
+                        peer -> TunnelDeclaration.rule(keptFor, session.contacts())
+                                .test(peer),
+                        limitBytes);
+                return (Registration) () -> {};
+            }));
         }
         return parts;
     }

@@ -14,6 +14,8 @@ import dev.starling.cli.session.ListeningHost;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.cli.session.TunnelLog;
+import dev.starling.cli.space.SpaceFields;
+import dev.starling.cli.space.SpaceService;
 import dev.starling.cli.tunnel.TunnelLines;
 import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
@@ -139,7 +141,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         services = new DeclaredServices(host.tunnels(), options.joinTimeout(), this);
         links = new ContactLinks(host.world(), host.tunnels(), options.joinTimeout(), saved);
         apply(initial);
-        status = session.showStatus("up", host, this::describe);
+        status = session.showStatus(
+                "up", host, this::describe, Map.of(SpaceService.NAME, new SpaceService(parts.spaces)));
     }
 
     List<Multiaddr> bootstrap() {
@@ -150,6 +153,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         return new StatusFields(
                 ProfileStatusFields.of(List.of(HostStatus.of(host.tunnels(), links, services))),
                 parts.inbox().map(inbox -> ProfileStatusFields.inbox(inbox.status(), session.contacts())),
+                SpaceFields.of(parts.spaces),
                 Stream.of(
                                 network.problems(),
                                 problems.all(),
@@ -226,6 +230,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
                     path + " is empty or missing, so it declares no tunnels; restore it if that is not intended"));
         }
         all.addAll(current.warningsFor("inbox-allow", next.inbox().allowed(next.configuration())));
+        all.addAll(current.warningsFor("keep-allow", next.keeper().allowed()));
         if (next.isDoubtful() && !next.host().equals(network.settings())) {
             all.add("the earlier network settings remain until the file is corrected");
         }
@@ -425,5 +430,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     record RemovedEvent(String table) implements JsonEvent {}
 
     record StatusFields(
-            @Inline ProfileStatusFields.Activity activity, Optional<JsonEvent> inbox, List<String> problems) {}
+            @Inline ProfileStatusFields.Activity activity,
+            Optional<JsonEvent> inbox,
+            Optional<List<SpaceFields>> spaces,
+            List<String> problems) {}
 }

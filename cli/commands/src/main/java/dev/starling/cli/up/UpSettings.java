@@ -3,6 +3,7 @@ package dev.starling.cli.up;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.session.DrainOptions;
+import dev.starling.cli.space.KeeperOptions;
 import dev.starling.cli.transfer.InboxOptions;
 import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.node.network.NetworkSettings;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 record UpSettings(
         TunnelTables tables,
         InboxOptions inbox,
+        KeeperOptions keeper,
         Host host,
         DrainOptions drain,
         Optional<Duration> resumeTimeout,
@@ -40,6 +42,13 @@ record UpSettings(
                         || !mistake.table().equals(List.of("up")))
                 .anyMatch(mistake -> !Suggestions.near(mistake.key(), InboxOptions.restrictingKeys())
                         .isEmpty());
+    }
+
+    /** Returns whether a mistake may have removed the keeper's quota, without which it must take no new space. */
+    boolean hasKeeperMistake() {
+        return configuration.skipped().stream()
+                .anyMatch(mistake ->
+                        !Suggestions.near(mistake.key(), List.of("keep-limit")).isEmpty());
     }
 
     /** Returns the options that would give the host another identity than it has. */

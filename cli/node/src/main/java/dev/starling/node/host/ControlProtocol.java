@@ -76,6 +76,9 @@ final class ControlProtocol {
     /** Lists the connections that were cut off, each with its protocol, peer and direction. */
     static final String DRAINED = "drained";
 
+    /** Wraps a request to a {@link LocalService}, as its name, the verb and the arguments. Events follow the response, and a second one ends them. */
+    static final String LOCAL = "local";
+
     static final String OK = "ok";
     static final String REACHED = "reached";
     static final String INCOMING = "incoming";

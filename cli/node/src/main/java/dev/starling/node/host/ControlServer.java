@@ -59,6 +59,7 @@ final class ControlServer {
     private volatile Runnable reload = () -> {};
     private volatile Optional<Runnable> stop = Optional.empty();
     private volatile Supplier<List<String>> status = List::of;
+    private volatile Map<String, LocalService> services = Map.of();
 
     /** @param name the name of this process, for messages */
     ControlServer(String name) {
@@ -67,6 +68,10 @@ final class ControlServer {
 
     void status(Supplier<List<String>> lines) {
         status = lines;
+    }
+
+    void offer(Map<String, LocalService> byName) {
+        services = byName;
     }
 
     void onStop(Runnable task) {
@@ -183,8 +188,28 @@ final class ControlServer {
             case ControlProtocol.EXPOSE -> expose(register(channel), request, channel);
             case ControlProtocol.SERVE -> serveService(register(channel), request, channel);
             case ControlProtocol.ACCEPT -> accept(request.argument(0), channel);
+            case ControlProtocol.LOCAL -> serveLocally(request, channel);
             default -> throw ControlChannel.incompatible("the request \"" + request.verb() + "\" is unknown");
         }
+    }
+
+    private void serveLocally(Message request, ControlChannel channel) {
+        LocalService service = services.get(request.argument(0));
+        if (service == null) {
+            throw LocalService.unavailable(name + " does not have the " + request.argument(0));
+        }
+        channel.send(Message.of(ControlProtocol.OK));
+        CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        Thread.startVirtualThread(() -> {
+            try {
+                var _ = channel.receive();
+            } catch (PeerException closed) {
+                // A client sends nothing more, so this is the usual end.
+            }
+            cancelled.complete(true);
+        });
+        service.serve(new Message(request.argument(1), request.argumentsFrom(2)), channel::send, cancelled);
+        channel.send(Message.of(ControlProtocol.OK));
     }
 
     /**

@@ -197,6 +197,11 @@ public final class ProfileProcess implements AutoCloseable {
         server.onReload(task);
     }
 
+    /** Runs these services for the user's other commands, by name. */
+    public void offer(Map<String, LocalService> services) {
+        server.offer(services);
+    }
+
     /** Lets another command stop this process with a task that must not block. */
     public void onStop(Runnable task) {
         server.onStop(task);

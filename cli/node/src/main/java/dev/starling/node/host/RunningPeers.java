@@ -41,6 +41,8 @@ public final class RunningPeers {
     /** This is a text file, because a symbolic link needs a privilege on Windows. */
     private static final String LINK = ".link";
 
+    private static final String ENTRIES = "*{" + SOCKET + "," + LINK + "}";
+
     private RunningPeers() {}
 
     /**
@@ -140,12 +142,36 @@ public final class RunningPeers {
      * @param status returns the process's JSON event, on any thread
      */
     public static Registration serve(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+        return serve(environment, state, status, Map.of());
+    }
+
+    /** Like {@link #serve(Map, Path, Supplier)}, with services for the user's other commands, by name. */
+    public static Registration serve(
+            Map<String, String> environment,
+            @Nullable Path state,
+            Supplier<String> status,
+            Map<String, LocalService> services) {
         ControlServer server =
                 new ControlServer("process " + ProcessHandle.current().pid());
+        server.offer(services);
         server.status(() -> List.of(status.get()));
         Entry entry = new Entry(environment, server);
         entry.listen(state);
         return entry;
+    }
+
+    /** Returns the control sockets of the process that uses a state folder, or else of this user's hosts and seeds. Some may be abandoned. */
+    public static List<Path> sockets(Map<String, String> environment, @Nullable Path state) {
+        Optional<Path> folder = state == null ? runtimeFolder(environment) : Optional.of(state.resolve(FOLDER));
+        List<Path> sockets = new ArrayList<>();
+        if (folder.isPresent()) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(folder.get(), ENTRIES)) {
+                all.forEach(entry -> socketOf(entry).ifPresent(sockets::add));
+            } catch (IOException missingOrForeign) {
+                // No process can be asked.
+            }
+        }
+        return sockets;
     }
 
     /** A service or a container may have a profile but no home folder. */
@@ -201,7 +227,7 @@ public final class RunningPeers {
                 return;
             }
             List<Path> entries = new ArrayList<>();
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, "*{" + SOCKET + "," + LINK + "}")) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, ENTRIES)) {
                 all.forEach(entries::add);
             } catch (AccessDeniedException e) {
                 fail("no permission to read " + folder + "; run this as its owner or as root");

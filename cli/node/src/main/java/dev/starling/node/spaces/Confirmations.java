@@ -1,0 +1,62 @@
+package dev.starling.node.spaces;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
+import dev.starling.spaces.Receipt;
+import dev.starling.spaces.Space;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The waits for the other replicas of a space, in a command that has only just connected and is about to end. */
+public record Confirmations(Space space, PeerId self, Duration timeout) {
+    private static final Duration CATCH_UP = Duration.ofSeconds(5);
+
+    /** After the first confirmation, the other connected devices get this long. */
+    private static final Duration STRAGGLERS = Duration.ofSeconds(2);
+
+    private static final Duration DISK = Duration.ofSeconds(30);
+
+    /** Returns whether the space has no other device that could confirm anything. */
+    public boolean isAlone() {
+        return space.members().stream()
+                .flatMap(member -> member.devices().stream())
+                .allMatch(self::equals);
+    }
+
+    /** Gets the changes of a replica that is online. A removal would otherwise withdraw them. Returns false if none has responded. */
+    public boolean catchUp() {
+        return isAlone() || space.awaitSynced(Collections.min(List.of(timeout, CATCH_UP)));
+    }
+
+    /**
+     * Waits until this device and another one have stored everything so far, and returns the others that have.
+     *
+     * @throws PeerException with {@code STORAGE} if this device cannot store it
+     */
+    public Set<PeerId> await() {
+        Receipt receipt = space.receipt();
+        if (!receipt.await(Receipt.Progress::saved, DISK)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "this device cannot store the space; check the disk and its free space");
+        }
+        if (!isAlone() && space.awaitSynced(timeout)) {
+            var _ = receipt.await(progress -> holders(progress).containsAll(space.connected()), STRAGGLERS);
+        }
+        return holders(receipt.progress());
+    }
+
+    /** Waits until one device has stored everything so far, and returns false after the timeout. */
+    public boolean awaitFrom(PeerId device) {
+        return space.receipt().await(progress -> holders(progress).contains(device), timeout);
+    }
+
+    private static Set<PeerId> holders(Receipt.Progress progress) {
+        Set<PeerId> all = new TreeSet<>(progress.keepers());
+        all.addAll(progress.devices());
+        return all;
+    }
+}
