@@ -18,11 +18,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of one file in the folder, which all its present users share. A partial file is never synced: a chunk whose entry has survived a
+ * The chunks of one file in the folder, which all its present users share. A write does not wait for a sync: a chunk whose entry has survived a
  * crash counts as present until its checksum says otherwise. This class is thread-safe. Its methods may block on the disk, and throw
  * {@link PeerException}. Its lock is taken before the space's.
  */
 final class StoredFile implements AutoCloseable {
+    private static final String CANNOT_READ = "a file cannot be read from the store";
+    private static final String CANNOT_WRITE = "a file cannot be written to the store";
+    private static final int CHUNKS_PER_SYNC = 64;
+
     record Chunk(byte[] sealed, byte[] proof) {}
 
     private interface Operation<T> {
@@ -33,6 +37,8 @@ final class StoredFile implements AutoCloseable {
     private final SpaceFiles files;
     private final LogFolder folder;
     private final ReentrantLock lock = new ReentrantLock();
+    /** Only one of several concurrent syncs would learn of an error. It is taken after the main lock. */
+    private final ReentrantLock syncing = new ReentrantLock();
 
     /** Guards itself, so that it can be read while the disk is busy. */
     private final BitSet present = new BitSet();
@@ -41,6 +47,8 @@ final class StoredFile implements AutoCloseable {
 
     private @Nullable Copy copy;
     private boolean loaded;
+    private int unsyncedChunks;
+    private volatile @Nullable IOException syncFailure;
     private volatile boolean erased;
 
     StoredFile(SpaceFiles files, Pin pin) {
@@ -85,7 +93,7 @@ final class StoredFile implements AutoCloseable {
 
     /** Finds out which chunks are present, unless that is known. Returns whether there is a copy. */
     boolean load() {
-        return locked("a file cannot be read from the store", () -> {
+        return locked(CANNOT_READ, () -> {
             if (!loaded) {
                 copy = files.find(layout.pin()).orElse(null);
                 if (copy != null && copy.complete()) {
@@ -117,7 +125,7 @@ final class StoredFile implements AutoCloseable {
 
     /** Returns empty if the chunk is absent. A damaged chunk is absent from then on. */
     Optional<Chunk> read(int chunk) {
-        return locked("a file cannot be read from the store", () -> readAndCheck(chunk));
+        return locked(CANNOT_READ, () -> readAndCheck(chunk));
     }
 
     private Optional<Chunk> readAndCheck(int chunk) throws IOException {
@@ -148,7 +156,7 @@ final class StoredFile implements AutoCloseable {
     /** Stores a verified chunk. */
     void write(int chunk, byte[] sealed, byte[] proof) {
         byte[] entry = layout.entry(chunk, Layout.crcOf(sealed), proof);
-        var unused = locked("a file cannot be written to the store", () -> {
+        var unused = locked(CANNOT_WRITE, () -> {
             if (nextMissing(chunk) == chunk) {
                 try (LogFile file = openPartial()) {
                     // The entry is nearer to the end, so a file in memory grows only once.
@@ -157,6 +165,10 @@ final class StoredFile implements AutoCloseable {
                 }
                 checked.set(chunk);
                 setPresent(chunk, chunk + 1, true);
+                if (++unsyncedChunks >= CHUNKS_PER_SYNC && !syncing.isLocked()) {
+                    unsyncedChunks = 0;
+                    syncInBackground(Objects.requireNonNull(copy));
+                }
             }
             return true;
         });
@@ -183,7 +195,7 @@ final class StoredFile implements AutoCloseable {
 
     /** Makes the file durable and complete if it has all chunks, and returns whether it is. */
     boolean finish() {
-        return locked("a file cannot be written to the store", () -> {
+        return locked(CANNOT_WRITE, () -> {
             Copy stored = copy;
             if (stored == null || nextMissing(0) < layout.chunks()) {
                 return false;
@@ -215,26 +227,68 @@ final class StoredFile implements AutoCloseable {
     }
 
     private void publish(Copy partial) throws IOException {
+        sync(partial);
+        discardIfUnsynced();
         Copy complete = partial.withComplete(true);
+        rename(partial, complete);
         try {
-            try (LogFile file = folder.openExisting(partial.name())) {
-                file.force();
-            }
-            rename(partial, complete);
             folder.force();
         } catch (IOException failed) {
-            if (partial.own()) {
-                // Other devices may lack most of this file, and only its repaired chunks are in doubt.
-                files.update(Objects.requireNonNull(copy));
-            } else {
-                // After a failed sync, reads and later syncs succeed although the disk may lack the data.
-                files.store.deleteIfPossible(Objects.requireNonNull(copy).name());
-                copy = partial;
-                forget();
-            }
+            copy = partial;
+            rename(complete, partial);
             throw failed;
         }
         files.update(complete);
+    }
+
+    /** Limits what a power cut takes, and the time of the last sync, without stopping the transfer. */
+    private void syncInBackground(Copy partial) {
+        files.store.retain(this);
+        files.driver.host().spawn("space file sync", () -> {
+            try {
+                sync(partial);
+                if (syncFailure == null) {
+                    folder.force();
+                } else {
+                    var unused = locked(CANNOT_WRITE, () -> {
+                        discardIfUnsynced();
+                        return true;
+                    });
+                }
+            } catch (IOException | PeerException failed) {
+                // The file has been completed, erased or discarded, or its next write fails too.
+            } finally {
+                close();
+            }
+        });
+    }
+
+    private void sync(Copy partial) throws IOException {
+        syncing.lock();
+        try (LogFile file = folder.openExisting(partial.name())) {
+            try {
+                file.force();
+            } catch (IOException failed) {
+                syncFailure = failed;
+            }
+        } finally {
+            syncing.unlock();
+        }
+    }
+
+    /** After a failed sync, reads and later syncs succeed although the disk may lack the data. */
+    private void discardIfUnsynced() throws IOException {
+        IOException failure = syncFailure;
+        if (failure == null) {
+            return;
+        }
+        syncFailure = null;
+        // Other devices may lack most of an own file, and only its repaired chunks are in doubt.
+        if (copy != null && !copy.own()) {
+            files.store.deleteIfPossible(copy.name());
+            forget();
+        }
+        throw failure;
     }
 
     private void rename(Copy from, Copy to) throws IOException {

@@ -346,6 +346,21 @@ class SpaceFilesTest {
     }
 
     @Test
+    void a_fetch_keeps_its_first_16_mib_through_a_power_cut() {
+        byte[] content = Scenario.bytes(140 * CHUNK_BYTES, "long");
+        String video = ann.post("video", content);
+        int last = 63 * CHUNK_BYTES;
+        bob.join(READER).read(video, 0, last + 1);
+        world.run(ofSeconds(1));
+
+        ann.host.crash();
+        bob.restart();
+
+        assertThat(bob.blob(video).isLocal()).isFalse();
+        assertThat(bob.read(video, last, 100)).isEqualTo(Arrays.copyOfRange(content, last, last + 100));
+    }
+
+    @Test
     void a_chunk_that_a_crash_has_torn_is_fetched_again_before_the_file_counts_as_local() {
         String photo = ann.post("photo", PHOTO);
         bob.join(READER).read(photo, 2L * CHUNK_BYTES, 1);
