@@ -303,6 +303,11 @@ final class DocumentInternals implements DocumentAccess {
     }
 
     @Override
+    public Optional<List<AuthoredUpdates.Update>> byClient(byte[] update, Document document) {
+        return ClientParts.of(update, document);
+    }
+
+    @Override
     public void redrawClientIdFrom(Document document, LongSupplier ids) {
         document.redrawClientIdFrom(ids);
     }

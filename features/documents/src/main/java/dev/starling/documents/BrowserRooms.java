@@ -48,7 +48,7 @@ public final class BrowserRooms implements AutoCloseable {
 
     /** An open room, with its number of browsers and the time at which the last one left. */
     private static final class OpenRoom {
-        final TopicDocument document;
+        final OpenDocument document;
         boolean pinned;
         int browsers;
         long idleFromNs;
@@ -57,7 +57,7 @@ public final class BrowserRooms implements AutoCloseable {
         /** The total to which this room's memory is added. */
         final AtomicLong account;
 
-        OpenRoom(TopicDocument document, AtomicLong account) {
+        OpenRoom(OpenDocument document, AtomicLong account) {
             this.document = document;
             this.account = account;
         }
@@ -220,7 +220,7 @@ public final class BrowserRooms implements AutoCloseable {
      * peer.
      */
     public boolean isPeerOrigin(String origin) {
-        List<TopicDocument> open;
+        List<OpenDocument> open;
         synchronized (lock) {
             open = rooms.values().stream().map(openRoom -> openRoom.document).toList();
         }
@@ -315,7 +315,7 @@ public final class BrowserRooms implements AutoCloseable {
                 return null;
             }
         }
-        TopicDocument document;
+        OpenDocument document;
         try {
             document = open(key, browser != null).orElse(null);
         } catch (PeerException over) {
@@ -348,11 +348,10 @@ public final class BrowserRooms implements AutoCloseable {
         }
     }
 
-    private Optional<TopicDocument> open(Key key, boolean forBrowser) {
-        Optional<OpenDocument> opened = forBrowser
+    private Optional<OpenDocument> open(Key key, boolean forBrowser) {
+        return forBrowser
                 ? Documents.asGuest(options.keptBytesMax(), () -> opening.apply(key.room, key.password))
                 : opening.apply(key.room, key.password);
-        return opened.map(OpenDocument::forBrowsers);
     }
 
     /** Charges a room's stored content to the memory quota, and evicts idle rooms if necessary. */

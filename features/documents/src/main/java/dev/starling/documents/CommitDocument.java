@@ -63,6 +63,7 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
     private final Map<String, History> histories = new LinkedHashMap<>();
     private Document document = new Document(0);
     private AuthoredUpdates updates = CRDT.replay(document, List.of());
+    private BrowserCommits browsers;
     private @Nullable Presence presence;
     private long accountedBytes;
     /** The number of running edits and refreshes, which are nested. */
@@ -79,6 +80,7 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
         this.name = name;
         this.log = log;
         this.problems = problems;
+        browsers = new BrowserCommits(document, log, List.of(), this::requireWritable);
         changes = shared.host().inbox("changes of " + name, this::notifyObservers, change -> 0, ended -> {});
     }
 
@@ -121,6 +123,10 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
         CRDT.guardEdits(fresh, edit -> gate.edit(() -> runEdit(fresh, edit)));
         document = fresh;
         updates = CRDT.replay(fresh, history);
+        browsers = new BrowserCommits(fresh, log, history, this::requireWritable);
+        if (presence != null) {
+            presence.handle(new RoomInput.Authored(fresh, browsers));
+        }
     }
 
     private void runEdit(Document target, Runnable edit) {
@@ -154,19 +160,23 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
         }
     }
 
+    private void requireWritable() {
+        if (stopped) {
+            throw new IllegalStateException("the document \"" + name + "\" is closed");
+        }
+        if (incomplete) {
+            // The document may lack own commits, whose clocks this edit would use again.
+            throw new DocumentFull(shared.documentsBytesMax());
+        }
+    }
+
     private final class Provider implements DocumentProvider {
         @Override
         public void approve(long addedBytes, boolean foreign) {
-            if (stopped) {
-                throw new IllegalStateException("the document \"" + name + "\" is closed");
-            }
+            requireWritable();
             if (foreign) {
                 throw new IllegalArgumentException("the document \"" + name + "\" belongs to a space, so it cannot"
                         + " take an update of another client; copy the content instead");
-            }
-            if (incomplete) {
-                // The document may lack own commits, whose clocks this edit would use again.
-                throw new DocumentFull(shared.documentsBytesMax());
             }
             log.approve(addedBytes);
         }
@@ -175,8 +185,11 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
         public void updated(List<byte[]> parts, @Nullable Object origin) {
             account(document.memoryBytes());
             if (!(origin instanceof AuthoredUpdates.Update)) {
-                log.commit(CRDT.merge(parts));
+                browsers.writerFor(origin).orElse(log::commit).accept(CRDT.merge(parts));
                 changes.put(origin != null);
+            }
+            if (presence != null) {
+                presence.scheduleTick();
             }
         }
 
@@ -247,19 +260,43 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
     }
 
     @Override
-    TopicDocument forBrowsers() {
-        throw new UnsupportedOperationException(
-                "the document \"" + name + "\" belongs to a space, which browsers cannot edit");
+    boolean isStored() {
+        return true;
+    }
+
+    @Override
+    boolean isConfirmable() {
+        return shared.host().store().isEmpty();
+    }
+
+    @Override
+    boolean awaitConfirmable(Duration timeout) {
+        return isConfirmable() || awaitStored(timeout);
+    }
+
+    @Override
+    long loadedForBrowsers() {
+        return 0;
+    }
+
+    @Override
+    void closeNow() {
+        close();
     }
 
     @Override
     public Presence presence() {
+        return presence(RoomConfig.DEFAULT);
+    }
+
+    @Override
+    Presence presence(RoomConfig config) {
         synchronized (lock) {
             if (presence == null) {
-                // Without browsers, presence needs only a client id from its document.
+                // The first document only supplies the client id of the own state, which must not change.
                 presence = new Presence(
                         new Document(shared.random().nextLong(1L << Integer.SIZE)),
-                        RoomConfig.DEFAULT,
+                        config,
                         lock,
                         shared.host(),
                         name,
@@ -269,6 +306,7 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
                             sent.run();
                         },
                         (neighbour, ephemeral) -> {});
+                presence.handle(new RoomInput.Authored(document, browsers));
                 shared.ticker().add(tick);
             }
             return presence;

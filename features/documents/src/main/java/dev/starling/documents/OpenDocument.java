@@ -1,5 +1,6 @@
 package dev.starling.documents;
 
+import dev.starling.config.RoomConfig;
 import dev.starling.document.Document;
 import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.internal.core.util.Callbacks;
@@ -112,8 +113,23 @@ public abstract class OpenDocument implements AutoCloseable {
      */
     public abstract Presence presence();
 
-    /** Returns this document if browsers can edit it, and otherwise throws {@link UnsupportedOperationException}. */
-    abstract TopicDocument forBrowsers();
+    /** Returns the presence. The limits apply only if this call creates it. */
+    abstract Presence presence(RoomConfig config);
+
+    /** Returns whether closing the document loses nothing. The caller holds the lock. */
+    abstract boolean isStored();
+
+    /** Returns whether this peer may confirm its present state to others: it is durable, or the process has no store for it. */
+    abstract boolean isConfirmable();
+
+    /** Blocks until this peer may confirm the state that it had at this call, and returns false if it cannot. */
+    abstract boolean awaitConfirmable(Duration timeout);
+
+    /** Returns the memory of the stored content, if only a browser's room has the document open. */
+    abstract long loadedForBrowsers();
+
+    /** Releases the document without waiting, for a caller that holds a monitor. */
+    abstract void closeNow();
 
     /**
      * Releases the document. Call it once for each time that it was opened. The last call waits like {@link Peer#close} until

@@ -21,7 +21,7 @@ final class SyncRequests {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final ProtocolHost host;
-    private final TopicDocument document;
+    private final OpenDocument document;
     private final Presence presence;
     private final long visitor;
 
@@ -29,7 +29,7 @@ final class SyncRequests {
     private volatile boolean hasWritten;
     private volatile boolean closed;
 
-    SyncRequests(ProtocolHost host, TopicDocument document, Presence presence, long visitor) {
+    SyncRequests(ProtocolHost host, OpenDocument document, Presence presence, long visitor) {
         this.host = host;
         this.document = document;
         this.presence = presence;

@@ -244,17 +244,17 @@ final class TopicDocument extends OpenDocument {
         return true;
     }
 
-    /** Returns whether the peer's store takes all edits. The caller holds the lock. */
+    @Override
     boolean isStored() {
         return store != null && (store.isComplete() || store.isBehind());
     }
 
-    /** Returns whether this peer may confirm its present state to others: it is durable, or the process has no store for it. */
+    @Override
     boolean isConfirmable() {
         return store != null ? store.isDurable() : storingPredecessor == null;
     }
 
-    /** Blocks until this peer may confirm the state that it had at this call, and returns false if it cannot. */
+    @Override
     boolean awaitConfirmable(Duration timeout) {
         if (store != null || storingPredecessor == null) {
             return isConfirmable() || awaitStored(timeout);
@@ -318,11 +318,6 @@ final class TopicDocument extends OpenDocument {
     }
 
     @Override
-    TopicDocument forBrowsers() {
-        return this;
-    }
-
-    /** Returns the presence. The limits apply only if this call creates it. */
     Presence presence(RoomConfig config) {
         synchronized (lock) {
             Presence present = presence;
@@ -624,7 +619,7 @@ final class TopicDocument extends OpenDocument {
         return this;
     }
 
-    /** Returns the memory use of the stored content if there is only one reference, and 0 otherwise. */
+    @Override
     long loadedForBrowsers() {
         synchronized (lock) {
             return opened == 1 ? loaded : 0;
@@ -650,7 +645,7 @@ final class TopicDocument extends OpenDocument {
         closeNow();
     }
 
-    /** Releases the document without waiting, for a caller that holds a monitor. */
+    @Override
     void closeNow() {
         if (closed.test(this) && stop()) {
             InternalHost.of(host).linger().abandon(List.of(this));

@@ -2,6 +2,7 @@ package dev.starling.spaces;
 
 import dev.starling.core.Bytes;
 import dev.starling.documents.OpenDocument;
+import dev.starling.encoding.PeerId;
 import dev.starling.internal.documents.commits.CommitDocuments;
 import dev.starling.internal.documents.sync.CommitLog;
 import dev.starling.internal.host.spi.InternalHost;
@@ -133,7 +134,60 @@ final class SpaceDocuments {
         }
 
         @Override
+        public Optional<Writer> newWriter() {
+            return driver.read(driver.own::newWriter).map(Lent::new);
+        }
+
+        private final class Lent implements Writer {
+            private final OwnFeeds.Writer feed;
+
+            Lent(OwnFeeds.Writer feed) {
+                this.feed = feed;
+            }
+
+            @Override
+            public long client() {
+                return feed.client();
+            }
+
+            @Override
+            public void approve(long addedBytes) {
+                approveFor(feed, addedBytes);
+            }
+
+            @Override
+            public void commit(byte[] update) {
+                driver.change(() -> feed.append(new Change(name, Bytes.wrap(update))));
+            }
+        }
+
+        @Override
+        public String nameOf(Optional<PeerId> device) {
+            return driver.read(
+                    () -> SpaceDriver.deviceOf(device.orElse(driver.peer().peerId()))
+                            .flatMap(driver.replica.roster()::seatOf)
+                            .flatMap(seat -> driver.names().of(seat.person()))
+                            .orElse(""));
+        }
+
+        @Override
+        public String authorOf(long client) {
+            return driver.read(() -> {
+                driver.flush();
+                return driver.contents
+                        .seatOf(client)
+                        .flatMap(seat ->
+                                driver.names().of(driver.replica.log().get(seat).person()))
+                        .orElse("");
+            });
+        }
+
+        @Override
         public void approve(long addedBytes) {
+            approveFor(writer, addedBytes);
+        }
+
+        private void approveFor(OwnFeeds.@Nullable Writer writer, long addedBytes) {
             if (addedBytes > OwnFeeds.TRANSACTION_BYTES_MAX) {
                 throw new PeerException(
                         PeerException.Code.TOO_LARGE,

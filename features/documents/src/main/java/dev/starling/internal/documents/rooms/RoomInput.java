@@ -1,12 +1,16 @@
 package dev.starling.internal.documents.rooms;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.Document;
 import dev.starling.encoding.PeerId;
 import java.util.List;
 import java.util.Optional;
 
 /** An input of {@link RoomMachine}. */
 public sealed interface RoomInput {
+    /** The room serves this document from now on, whose authors are verified. Its browsers must connect again. */
+    record Authored(Document document, RoomAuthors authors) implements RoomInput {}
+
     /** A browser has connected. */
     record Entered(long visitor) implements RoomInput {}
 

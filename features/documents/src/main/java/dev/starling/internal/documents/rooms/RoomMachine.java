@@ -15,7 +15,9 @@ import dev.starling.internal.documents.rooms.PresenceSource.Own;
 import dev.starling.internal.documents.rooms.PresenceSource.Visitor;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.Json;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,6 +29,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +52,16 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     /** An extension: a fragment of a long message. */
     private static final int PIECE = 66;
 
+    /** An extension for spaces: the client id under which a browser may insert, the revision, and the member's name. */
+    private static final int MEMBER = 67;
+    /** An extension for spaces: the name of the person that inserts under a client id. */
+    private static final int AUTHOR = 68;
+
     /** The number of ephemeral messages that a receiver acknowledges at once. */
     public static final int TAKEN_AT_ONCE = EphemeralWindow.MESSAGES_PER_ACK;
 
     private static final int TRY_LATER = 1013;
+    private static final int REJECTED = 4409;
     private static final int TOO_LONG = 4413;
     /** In larger rooms, a new peer learns of the others only from their periodic messages. */
     private static final int ANSWERING_MEMBERS_MAX = 50;
@@ -63,10 +72,12 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private record Edit(byte[] update, @Nullable Object origin) {}
 
-    private final Document document;
+    private final LongSupplier ownClient;
+    private Document document;
+    private @Nullable RoomAuthors authors;
     private final RoomConfig config;
     private final PresenceTable presences;
-    private final DocumentSizeLimit limit;
+    private DocumentSizeLimit limit;
     private final Map<Long, Visitor> visitors = new LinkedHashMap<>();
     private final SortedMap<PeerId, Member> members = new TreeMap<>();
     private final SortedMap<PeerId, EphemeralWindow> neighbours = new TreeMap<>();
@@ -90,12 +101,17 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     /** Creates an empty room. From now on, it forwards all changes of the document to its browsers. */
     public RoomMachine(Document document, RoomConfig config) {
-        this.document = document;
+        ownClient = document::clientId;
         this.config = config;
         reports = new ReportSchedule(config.reportPeriodNs());
         presences = new PresenceTable(config.clientsMax());
-        limit = new DocumentSizeLimit(document, config.documentBytesMax());
-        document.onUpdate((update, origin) -> {
+        serve(document);
+    }
+
+    private void serve(Document next) {
+        document = next;
+        limit = new DocumentSizeLimit(next, config.documentBytesMax());
+        next.onUpdate((update, origin) -> {
             if (!visitors.isEmpty()) {
                 edits.add(new Edit(update, releasing ? null : origin));
             }
@@ -145,6 +161,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     @Override
     public void handle(RoomInput input, Env<? super RoomOutput> env) {
         switch (input) {
+            case RoomInput.Authored authored -> onAuthored(authored, env);
             case RoomInput.Entered(long visitor) -> entered(new Visitor(visitor), env);
             case RoomInput.Said(long visitor, Bytes message) -> {
                 Visitor from = visitors.get(visitor);
@@ -211,6 +228,41 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         return due ? Long.MIN_VALUE : Math.min(reports.deadlineNs(), silenceNs);
     }
 
+    // ---- verified authors
+
+    private void onAuthored(RoomInput.Authored next, Env<? super RoomOutput> env) {
+        List.copyOf(visitors.values()).forEach(visitor -> dismiss(visitor, TRY_LATER, "the document was rebuilt", env));
+        edits.clear();
+        authors = next.authors();
+        serve(next.document());
+    }
+
+    /** Replaces the name that a state claims. This happens on arrival, because another source may take the client over. */
+    private ClientState verified(ClientState state, Optional<PeerId> source) {
+        if (authors == null
+                || state.json() == null
+                || !(Json.parse(state.json()) instanceof Map<?, ?> fields)
+                || !(fields.get("user") instanceof Map<?, ?> claimed)) {
+            return state;
+        }
+        Map<Object, @Nullable Object> user = new LinkedHashMap<>(claimed);
+        user.put("name", authors.nameOf(source));
+        Map<Object, @Nullable Object> all = new LinkedHashMap<>(fields);
+        all.put("user", user);
+        return new ClientState(state.client(), state.clock(), Json.write(all));
+    }
+
+    private void sendName(Visitor to, String name, Env<? super RoomOutput> env, long... numbers) {
+        ByteWriter out = new ByteWriter();
+        Arrays.stream(numbers).forEach(out::varUint);
+        out.string(name);
+        send(to, Bytes.wrap(out.toBytes()), env);
+    }
+
+    private void sendAuthor(Visitor to, long client, Env<? super RoomOutput> env) {
+        sendName(to, authors == null ? "" : authors.authorOf(client), env, AUTHOR, client);
+    }
+
     // ---- browsers
 
     private void entered(Visitor visitor, Env<? super RoomOutput> env) {
@@ -222,6 +274,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         flush(env);
         visitors.put(visitor.number, visitor);
         reports.onActivity(env.nowNs());
+        if (authors != null) {
+            sendName(visitor, authors.nameOf(Optional.empty()), env, MEMBER, authors.lendClient(), authors.revision());
+        }
         send(visitor, syncMessage(SyncMessages.syncStep1(document)), env);
         List<Long> present = presences.present();
         if (!present.isEmpty()) {
@@ -251,6 +306,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 case QUERY -> send(from, awarenessMessage(presences.states(presences.present())), env);
                 case EPHEMERAL -> onEphemeral(from, message.slice(message.length() - in.left(), message.length()), env);
                 case URLS -> subscribeToUrls(from, env);
+                case AUTHOR -> sendAuthor(from, in.varUint(), env);
                 case PIECE -> from.acceptsFragments = true;
                 // This is an unknown type, or an auth message, which only servers send.
                 default -> refuse(RoomRefusal.MALFORMED, env);
@@ -274,6 +330,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     TOO_LONG,
                     "the document has reached its size limit of " + config.documentBytesMax() + " bytes",
                     env);
+            return;
+        }
+        if (writes && authors != null) {
+            authors.apply(SyncMessages.updateIn(message.toArray()), from).ifPresent(why -> {
+                refuse(RoomRefusal.FORBIDDEN, env);
+                dismiss(from, REJECTED, why, env);
+            });
             return;
         }
         releasing = document.hasPendingUpdates();
@@ -312,7 +375,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     refuse(RoomRefusal.TOO_MANY, env);
                 }
             } else {
-                PresenceTable.Result taken = presences.apply(state, from, env.nowNs());
+                PresenceTable.Result taken = presences.apply(verified(state, Optional.empty()), from, env.nowNs());
                 if (presences.sourceOf(state.client()) == from) {
                     from.clients.add(state.client());
                 }
@@ -372,8 +435,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     // ---- the local application
 
     private void show(@Nullable String json, Env<? super RoomOutput> env) {
-        long client = document.clientId();
-        presences.apply(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
+        long client = ownClient.getAsLong();
+        ClientState state = new ClientState(client, presences.clock(client) + 1, json);
+        presences.apply(verified(state, Optional.empty()), Own.APPLICATION, env.nowNs());
         reports.onOwnState(json != null, env.nowNs());
     }
 
@@ -403,7 +467,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             member = new Member(from);
             members.put(from, member);
         }
-        if (!presence.urls().equals(member.urls)) {
+        // A browser would give another member's server the password with which it acts as this one.
+        if (authors == null && !presence.urls().equals(member.urls)) {
             member.urls = presence.urls();
             urlsSeen.addAll(presence.urls());
             while (urlsSeen.size() > URLS_SEEN_MAX) {
@@ -424,7 +489,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     && presences.sourceOf(state.client()) != null) {
                 contradicted(state, env);
             } else {
-                PresenceTable.Result taken = presences.apply(state, member, env.nowNs());
+                PresenceTable.Result taken = presences.apply(verified(state, Optional.of(from)), member, env.nowNs());
                 presences.refresh(state.client(), member, env.nowNs() + 2 * allowedNs);
                 answer(taken, state.client(), env, gone -> publish(List.of(gone), Map.of(), env));
             }
@@ -496,7 +561,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
         boolean renews = reports.isRenewalDue(now);
         if (renews) {
-            show(presences.state(document.clientId()).json(), env);
+            show(presences.state(ownClient.getAsLong()).json(), env);
         }
         flush(env);
         // The renewal of an idle peer has just published its only client, and so stands for the report.

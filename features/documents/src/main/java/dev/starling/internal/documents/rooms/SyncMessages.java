@@ -48,14 +48,20 @@ public final class SyncMessages {
      */
     public static Optional<byte[]> handle(byte[] message, Document document, @Nullable Object origin) {
         ByteReader in = new ByteReader(message);
-        long type = in.varUint();
-        if (type == VECTOR) {
+        if (in.varUint() == VECTOR) {
             return Optional.of(message(DIFFERENCE, CRDT.integratedDifference(document, in.block())));
         }
+        document.apply(updateIn(message), origin);
+        return Optional.empty();
+    }
+
+    /** Returns the update in a message that is not a state vector, or throws {@link MalformedUpdate}. */
+    static byte[] updateIn(byte[] message) {
+        ByteReader in = new ByteReader(message);
+        long type = in.varUint();
         if (type != DIFFERENCE && type != UPDATE) {
             throw new MalformedUpdate("received a Yjs sync message of the unknown kind " + type);
         }
-        document.apply(in.block(), origin);
-        return Optional.empty();
+        return in.block();
     }
 }

@@ -132,6 +132,12 @@ public interface DocumentAccess {
     /** Returns the only source of remote updates for an empty document, with the updates that it starts with. */
     AuthoredUpdates replay(Document document, List<AuthoredUpdates.Update> history);
 
+    /**
+     * Divides what a document lacks of an update into one update for each client, in an order in which each can be applied. The last has the
+     * deletions, and the client 0 if nothing is inserted. Returns empty if there is no such order.
+     */
+    Optional<List<AuthoredUpdates.Update>> byClient(byte[] update, Document document);
+
     /** Returns the client that has set the present value of a key, or empty if there is none. */
     OptionalLong clientOf(SharedMap map, String key);
 

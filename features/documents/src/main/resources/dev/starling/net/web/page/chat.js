@@ -41,9 +41,9 @@ function withLinks(text) {
   return [...parts, text.slice(at)]
 }
 
-function itemOf(line) {
+function itemOf(room, line) {
   const item = document.createElement('li'), author = document.createElement('b'), time = document.createElement('time')
-  author.textContent = short(line.from, 64) || 'anonymous'
+  room.withAuthor(line, name => { author.textContent = short(name, 64) || 'anonymous' })
   const at = new Date(typeof line.at === 'number' ? line.at : NaN)
   item.dataset.id = short(line.id, 64)
   item.dataset.time = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
@@ -116,7 +116,7 @@ export function showChat(room, doc) {
   const render = () => {
     const isAtEnd = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40
     // Existing rows stay in place, so that a selection survives and a screen reader announces only the new ones.
-    const shown = new Map(chat.toArray().filter(isMessage).slice(-LINES_SHOWN).map(line => [line, items.get(line) ?? itemOf(line)]))
+    const shown = new Map(chat.toArray().filter(isMessage).slice(-LINES_SHOWN).map(line => [line, items.get(line) ?? itemOf(room, line)]))
     for (const [line, item] of items) if (!shown.has(line)) item.remove()
     items = shown
     let next = list.firstChild
@@ -130,6 +130,12 @@ export function showChat(room, doc) {
   room.addEventListener('unsent', markUnsent)
   // The history is not announced.
   room.addEventListener('synced', () => setTimeout(() => lines.removeAttribute('aria-live'), HISTORY_MS), { once: true })
+  // Lines from this browser's storage may have been shown with the names that they claim.
+  room.addEventListener('member', () => {
+    list.replaceChildren()
+    items.clear()
+    render()
+  }, { once: true })
   chat.observe(render)
   render()
   showUnread(room, chat, lines, list)

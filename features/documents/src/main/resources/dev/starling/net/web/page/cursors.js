@@ -281,20 +281,21 @@ export function showCursors(room, { heard = true } = {}) {
     // Messages in the first sync are old. Remote clocks cannot be trusted to show that.
     let synced = false
     room.addEventListener('synced', () => { synced = true })
+    const hear = (from, text) => {
+      if ([...room.people.values()].some(state => !state.terminal && nameOf(state) === from)) return
+      if (corner.children.length >= HEARD_MAX) corner.firstChild.remove()
+      const box = document.createElement('div')
+      const who = document.createElement('b')
+      who.textContent = short(from, 40)
+      box.append(who, short(text, LINE_CHARS_MAX))
+      corner.append(box)
+      setTimeout(() => box.remove(), 2 * SAID_MS)
+    }
     setTimeout(async () => {
       const doc = await room.document()
       doc.getArray('chat').observe(change => {
         for (const said of synced ? change.changes.delta.flatMap(step => step.insert ?? []).slice(-HEARD_MAX) : []) {
-          const { from, text } = said ?? {}
-          const seen = [...room.people.values()].some(state => !state.terminal && nameOf(state) === from)
-          if (typeof text !== 'string' || seen) continue
-          if (corner.children.length >= HEARD_MAX) corner.firstChild.remove()
-          const box = document.createElement('div')
-          const who = document.createElement('b')
-          who.textContent = short(from, 40)
-          box.append(who, short(text, LINE_CHARS_MAX))
-          corner.append(box)
-          setTimeout(() => box.remove(), 2 * SAID_MS)
+          if (typeof said?.text === 'string') room.withAuthor(said, from => hear(from, said.text))
         }
       })
     }, 500)
@@ -315,7 +316,7 @@ export function enter(server, name, password, link) {
     }
     const mine = room.people.get(room.id)?.user
     const user = {
-      name: stored.name ? mine?.name ?? stored.name : free(mine?.name, BIRDS, nameOf),
+      name: room.member ?? (stored.name ? mine?.name ?? stored.name : free(mine?.name, BIRDS, nameOf)),
       color: stored.color || free(mine?.color, COLOURS, colourOf)
     }
     if (user.name === mine?.name && user.color === mine?.color) return
@@ -325,6 +326,7 @@ export function enter(server, name, password, link) {
   }
   take()
   room.addEventListener('people', take)
+  room.addEventListener('member', take)
   // A user who has been here for a while keeps the name and colour.
   room.addEventListener('status', () => room.connected && setTimeout(() => room.removeEventListener('people', take), SETTLE_MS))
   return room

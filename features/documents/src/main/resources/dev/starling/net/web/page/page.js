@@ -48,9 +48,10 @@ const people = () => {
     item.style.setProperty('--colour', colourOf(state))
     return item
   }))
+  $('name').disabled = room.member !== null
   if (document.activeElement !== $('name')) $('name').value = nameOf(room.people.get(room.id))
 }
-room.addEventListener('people', people)
+for (const event of ['people', 'member']) room.addEventListener(event, people)
 people()
 $('name').addEventListener('change', () => rename(room, $('name').value.trim()))
 

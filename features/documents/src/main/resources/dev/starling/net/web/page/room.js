@@ -1,4 +1,4 @@
-// The client for a room on any Starling peer: presence, cursors and a document. It uses y-websocket's protocol with three more messages.
+// The client for a room on any Starling peer: presence, cursors and a document. It uses y-websocket's protocol with some more messages.
 //
 // A room's document has these shared types:
 // - `text`, a `Y.Text`: Plain text. The page shows an embed as U+FFFC and a carriage return as ␍, and ignores formatting.
@@ -18,9 +18,9 @@
 import { Outbox, applyWhole } from './outbox.js'
 import { PIECE, concatenate, isUsable, joining, protectsPassword } from './way.js'
 
-const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
+const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65, MEMBER = 67, AUTHOR = 68
 const STEP_1 = 0, STEP_2 = 1, UPDATE = 2
-const GOING_AWAY = 1001, TRY_LATER = 1013, FORBIDDEN = 4403
+const GOING_AWAY = 1001, TRY_LATER = 1013, FORBIDDEN = 4403, REJECTED = 4409
 /** The time that a peer may take to exit after it has announced its end. */
 const LEAVING_MS = 10000
 // An acknowledgement repeats the document's delete set, so the next request waits longer after a long one.
@@ -343,6 +343,8 @@ export class Room extends EventTarget {
       case AWARENESS: return this.#aware(new Reader(message.block()))
       case GLIMPSE: return this.#glimpsed(message)
       case DOORS: return this.#told(message)
+      case MEMBER: return this.#admitted(message)
+      case AUTHOR: return this.#named(message.uint(), message.text())
     }
   }
 
@@ -366,6 +368,54 @@ export class Room extends EventTarget {
       }
     }
     this.#tell('people')
+  }
+
+  // ---- spaces
+
+  /** In a space, the name of the member as which this page acts. The event 'member' reports it. */
+  member = null
+  #revision = null
+  /** The client id under which the space accepts this page's insertions. */
+  #client = this.id
+  /** By client id, the verified name, or the callbacks that wait for it. */
+  #authors = new Map()
+  #clientOfLine = new WeakMap()
+
+  #admitted(message) {
+    const client = message.uint(), revision = message.uint(), socket = this.#socket
+    if ((this.#revision ??= revision) !== revision) {
+      // This page would send the withdrawn deletions again, as its own.
+      socket.close()
+      return this.#lost(socket, REJECTED, 'changes in the space were withdrawn or restored')
+    }
+    this.member = message.text()
+    this.#client = client || this.id
+    if (this.#doc) this.#doc.doc.clientID = this.#client
+    this.#named(this.#client, this.member)
+    for (const [author, name] of this.#authors) if (Array.isArray(name)) this.#send(new Writer().uint(AUTHOR).uint(author))
+    this.#tell('member')
+  }
+
+  #named(client, name) {
+    const waiting = this.#authors.get(client)
+    this.#authors.set(client, name)
+    if (Array.isArray(waiting)) waiting.forEach(callback => callback(name))
+  }
+
+  /** Passes the name of a chat line's author to a callback. In a space, that is the person whose device has signed it, and it may follow later. */
+  withAuthor(line, callback) {
+    if (this.member === null) return callback(line.from)
+    if (!this.#clientOfLine.has(line)) {
+      // Yjs has no public access to the client that has inserted an element.
+      for (let item = this.#doc.doc.getArray('chat')._start; item; item = item.right) {
+        for (const value of item.content.getContent()) if (value instanceof Object) this.#clientOfLine.set(value, item.id.client)
+      }
+    }
+    const client = this.#clientOfLine.get(line), known = this.#authors.get(client)
+    if (typeof known === 'string') return callback(known)
+    if (known) return known.push(callback)
+    this.#authors.set(client, [callback])
+    this.#send(new Writer().uint(AUTHOR).uint(client))
   }
 
   // ---- cursors
@@ -464,7 +514,7 @@ export class Room extends EventTarget {
   document() {
     return (this.#opening ??= import('./yjs.js').then(Y => {
       const doc = new Y.Doc()
-      doc.clientID = this.id
+      doc.clientID = this.#client
       doc.on('update', (update, origin, _doc, { changedParentTypes }) => {
         if (origin === this) return
         const types = [...doc.share].filter(([, type]) => changedParentTypes.has(type)).map(([name]) => name)

@@ -69,6 +69,7 @@ public final class OwnFeeds {
         /** Adds a commit. If this device has lost its seat since {@link #prepare}, the commit will count as withdrawn. */
         public void append(Change change) {
             prepare();
+            writers.put(id, this);
             Bytes prefix = new CommitHeader(
                             seal == null ? Optional.of(key) : Optional.empty(), Reference.pinsIn(change.content()))
                     .encode();
@@ -115,12 +116,14 @@ public final class OwnFeeds {
     /** Returns the feed for the next transaction, or empty if this device may not write. */
     public Optional<Writer> current() {
         if (current == null || !current.isValid()) {
-            current = newHeader(/* isSnapshot= */ false).map(Writer::new).orElse(null);
-            if (current != null) {
-                writers.put(current.id, current);
-            }
+            current = newWriter().orElse(null);
         }
         return Optional.ofNullable(current);
+    }
+
+    /** Returns a new feed, or empty if this device may not write. It takes no memory here before its first commit. */
+    public Optional<Writer> newWriter() {
+        return newHeader(/* isSnapshot= */ false).map(Writer::new);
     }
 
     private Optional<FeedHeader> newHeader(boolean isSnapshot) {
