@@ -5,7 +5,6 @@ import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.node.control.ControlChannel;
 import dev.starling.node.spaces.Confirmations;
 import dev.starling.node.spaces.HeldSpaces;
 import dev.starling.node.spaces.SpaceLookup;
@@ -55,8 +54,8 @@ final class SpaceActions {
             case "delete" -> delete(request.space());
             case "confirm" -> requireConfirmed(request.space(), Optional.empty());
             default ->
-                throw ControlChannel.incompatible(
-                        "the action \"" + request.message().verb() + "\" is unknown");
+                throw new CommandFailed(
+                        "the command that has the spaces lacks this action; after an upgrade, restart it");
         }
     }
 

@@ -126,13 +126,14 @@ final class Rules {
                 .allowEmptyShould(true);
     }
 
-    /** Tunnels and web pages work on the peer that they are given, and the others only handle files and errors. None has a simulated counterpart. */
+    /** Tunnels and web pages work on the peer that they are given, and the others only handle files, errors and values. None has a simulated counterpart. */
     private static boolean opensNoWorld(JavaClass type, String root) {
         return Stream.of(
                         "net.tunnel.",
                         "net.torrent.",
                         "net.web.",
                         "net.StateFolder",
+                        "node.control.ControlFrame$Message",
                         "transfer.DownloadFolder",
                         "internal.documents.web.",
                         "internal.http.site.MonitoringServer",
