@@ -1,6 +1,6 @@
 from machine import Machine
 from network import Network
-from premises import CODE, PEER_ID, SEED_READY, enter_code, homes_with_profiles, start_seed
+from premises import CODE, PEER_ID, REACHABLE, SEED_READY, enter_code, homes_with_profiles, start_seed
 
 
 def _create_family(network: Network, ann: Machine, ben: Machine) -> None:
@@ -30,7 +30,11 @@ def change_the_members_through_a_keeper(network: Network) -> None:
     network.placeholders['ANN-ID'] = ann.shell('starling id').prints(PEER_ID)
     first.interrupt()
     server.start('--keep-allow').prints(SEED_READY)
-    ann.run('add-keeper').prints('confirmed by: keeper')
+    up = ben.start_shell('starling up')
+    up.prints(REACHABLE)
+    ann.run('add-keeper').prints('confirmed by: .*keeper')
+    ann.run('space show').prints(r'Ben: writer\s+\w+  connected, in step')
+    up.interrupt()
     server.run('space list').prints('keeper, ')
     for words in ('space role', 'space rename', 'Gran --role', 'space withdraw'):
         ann.run(words)

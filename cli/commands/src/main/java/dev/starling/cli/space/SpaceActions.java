@@ -131,7 +131,11 @@ final class SpaceActions {
 
     private void show(Space space) {
         Confirmations confirmations = request.confirmations(space);
-        Set<PeerId> confirmed = confirmations.catchUp() ? confirmations.await() : Set.of();
+        boolean current = confirmations.catchUp();
+        if (!current) {
+            request.note("no other device has responded, so this may be out of date");
+        }
+        Set<PeerId> confirmed = current ? confirmations.await() : Set.of();
         Set<PeerId> connected = space.connected();
         summarize(space);
         for (Member member : space.members()) {
@@ -168,8 +172,8 @@ final class SpaceActions {
             space.addKeeper(request.argument(2), given.peerId().isPresent() ? given : given.withPeerId(keeper));
         }
         Confirmations confirmations = request.confirmations(space);
-        if (!report(space, Optional.of("added the keeper " + keeper)).contains(keeper)
-                && !confirmations.awaitFrom(keeper)) {
+        boolean kept = confirmations.awaitFrom(keeper);
+        if (!report(space, Optional.of("added the keeper " + keeper)).contains(keeper) && !kept) {
             throw new CommandFailed("the keeper has not confirmed the space; it must be online, and admit this device,"
                     + " as with 'starling up --keep-allow " + confirmations.self() + "'");
         }
