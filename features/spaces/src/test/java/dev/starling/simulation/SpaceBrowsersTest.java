@@ -222,6 +222,21 @@ class SpaceBrowsersTest {
     }
 
     @Test
+    void a_connected_browser_goes_on_writing_after_a_compaction() {
+        Tab tab = new Tab();
+        tab.edit(open -> open.text("text").insert(0, "ab"));
+        tab.edit(open -> open.text("text").delete(0, 1));
+        ann.compact();
+        assertThat(ann.awaitSynced(TIMEOUT)).isTrue();
+        tab.settle();
+
+        tab.edit(open -> open.text("text").insert(1, "c"));
+
+        assertThat(tab.closed).isEmpty();
+        assertThat(annsText()).isEqualTo("bc");
+    }
+
+    @Test
     void cursors_and_authors_have_verified_names() {
         annWrites("ab");
         Tab tab = new Tab();
