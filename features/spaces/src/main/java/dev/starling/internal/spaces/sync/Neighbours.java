@@ -6,6 +6,7 @@ import dev.starling.internal.core.retry.Backoff;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.spaces.acts.Roster;
 import dev.starling.spaces.Role;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +36,9 @@ public final class Neighbours {
 
     private final Bytes own;
     private final RandomGenerator random;
-    private final int shortcut;
+    /** A place among the keys. An index would lead to another device after each admission, and so to a session with every member. */
+    private final Bytes shortcut;
+
     private final Map<Bytes, Attempts> attempts = new HashMap<>();
     private final Set<Bytes> calling = new HashSet<>();
     private long deadlineNs = Env.NEVER;
@@ -49,7 +52,8 @@ public final class Neighbours {
     public Neighbours(Bytes own, RandomGenerator random) {
         this.own = own;
         this.random = random;
-        shortcut = random.nextInt(Integer.MAX_VALUE);
+        shortcut = Bytes.wrap(
+                ByteBuffer.allocate(Long.BYTES).putLong(random.nextLong()).array());
     }
 
     /**
@@ -76,10 +80,8 @@ public final class Neighbours {
         roster.seats().stream()
                 .filter(seat -> seat.role() == Role.KEEPER && !seat.device().equals(own))
                 .forEach(seat -> wanted.add(seat.device()));
-        int first =
-                (int) ring.stream().filter(device -> device.compareTo(own) < 0).count();
-        walk(ring, first, ring.size() < SMALL_SPACE ? ring.size() : SUCCESSORS, linked, wanted);
-        walk(ring, shortcut % Math.max(1, ring.size()), 1, linked, wanted);
+        walk(ring, own, ring.size() < SMALL_SPACE ? ring.size() : SUCCESSORS, linked, wanted);
+        walk(ring, shortcut, 1, linked, wanted);
 
         List<Bytes> due = new ArrayList<>();
         deadlineNs = Env.NEVER;
@@ -99,7 +101,9 @@ public final class Neighbours {
     }
 
     /** Wants the devices from a place on the ring onwards, until enough of them are linked or have not failed yet. */
-    private void walk(List<Bytes> ring, int first, int count, Set<Bytes> linked, Set<Bytes> wanted) {
+    private void walk(List<Bytes> ring, Bytes place, int count, Set<Bytes> linked, Set<Bytes> wanted) {
+        int first = (int)
+                ring.stream().filter(device -> device.compareTo(place) < 0).count();
         int missing = count;
         for (int i = 0; i < ring.size() && missing > 0; i++) {
             Bytes device = ring.get((first + i) % ring.size());
