@@ -25,6 +25,7 @@ nav:
       - docs/how-to/use-the-library.md
       - docs/tutorials/offline-delivery.md
       - docs/how-to/documents.md
+      - docs/tutorials/shared-list.md
       - docs/how-to/spaces.md
       - docs/how-to/space-files.md
       - docs/how-to/webrtc.md
