@@ -1037,6 +1037,7 @@ version=${project.version}
       <modules>
         <module>evidence/bench</module>
         <module>evidence/bench/requests</module>
+        <module>evidence/bench/spaces</module>
       </modules>
     </profile>
     <profile>
