@@ -75,6 +75,7 @@ final class SpaceDriver {
     private @Nullable Names names;
     private long maintenanceNs = Env.NEVER;
     private long countedDrops;
+    private volatile long quota;
     private volatile boolean ended;
 
     /** Loads the space from the peer's store, which blocks. */
@@ -88,19 +89,20 @@ final class SpaceDriver {
         this.peer = peer;
         this.problems = problems;
         this.heap = heap;
+        this.quota = quota;
         host = ProtocolHost.of(peer);
         changed = new AtomicReference<>(host.pending());
         replica = new Replica(
                 id,
                 peer.identity(),
                 opener.random(),
-                () -> Math.min(quota, heap.bytesMax()),
+                () -> Math.min(this.quota, heap.bytesMax()),
                 host.store().isPresent());
         own = new OwnFeeds(replica);
         contents = new Contents(replica, own);
         links = new SpaceLinks(this);
         documents = new SpaceDocuments(this, opener);
-        files = new SpaceFiles(this, quota);
+        files = new SpaceFiles(this);
         compactions = new SpaceCompactions(this);
         store = host.store()
                 .map(present -> new SpaceStore(present, this, replica))
@@ -118,6 +120,20 @@ final class SpaceDriver {
         files.start();
         InternalHost.of(host).linger().add(this, "change", " of a space", new Backlog());
         host.spawn("space " + shortId(), this::work);
+    }
+
+    /** Returns the limit for the files and the commits together. */
+    long quota() {
+        return quota;
+    }
+
+    /** Changes the quota, and asks the other members for what has not fitted. A lower one erases nothing. */
+    void setQuota(long bytes) {
+        change(() -> {
+            quota = bytes;
+            links.hurry();
+            files.supplier.askAgain();
+        });
     }
 
     Peer peer() {

@@ -55,7 +55,7 @@ final class SpaceFiles {
 
     private final Replica replica;
     private final Inventory inventory = new Inventory();
-    private final long quota;
+
     private final long memoryBytesMax;
     private final Set<Answer> refusals = EnumSet.noneOf(Answer.class);
     /** A late commit may pin one of these again. The neighbours whose pin has never left would not offer it before their next session. */
@@ -73,14 +73,10 @@ final class SpaceFiles {
 
     private volatile boolean deleted;
 
-    /**
-     * Opens the peer's store, which may block.
-     *
-     * @param quota the limit for the files and the commits together
-     */
-    SpaceFiles(SpaceDriver driver, long quota) {
+    /** Opens the peer's store, which may block. */
+    SpaceFiles(SpaceDriver driver) {
         this.driver = driver;
-        this.quota = quota;
+
         replica = driver.replica;
         String storeName = SpaceStore.nameOf(replica);
         LogFolder folder = driver.host()
@@ -334,10 +330,10 @@ final class SpaceFiles {
                     "the files of the space would exceed the " + memoryBytesMax + " bytes that they may take in memory;"
                             + " give the peer a state folder (PeerOptions.store)");
         }
-        if (needed > quota - commitBytes) {
+        if (needed > driver.quota() - commitBytes) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "the files of the space would exceed its quota of " + quota
+                    "the files of the space would exceed its quota of " + driver.quota()
                             + " bytes; raise that, or delete files");
         }
     }

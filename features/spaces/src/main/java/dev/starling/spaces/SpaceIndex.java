@@ -14,8 +14,8 @@ import java.util.function.ObjLongConsumer;
 
 /** The stored list of a peer's spaces, each with its quota. This class is thread-safe. */
 final class SpaceIndex {
-    /** The largest number that the encoding has. */
-    private static final long QUOTA_MAX = (1L << 53) - 1;
+    /** The quota of the spaces that this peer has created or joined, which is the largest number that the encoding has. */
+    static final long UNLIMITED = (1L << 53) - 1;
 
     private final Journal journal;
     private final Map<Bytes, Long> quotas = new TreeMap<>();
@@ -54,9 +54,21 @@ final class SpaceIndex {
     }
 
     synchronized void add(Bytes id, long quota) {
-        if (quotas.putIfAbsent(id, Math.min(quota, QUOTA_MAX)) == null) {
+        if (quotas.putIfAbsent(id, quota) == null) {
             write();
         }
+    }
+
+    /** Changes the quota of a space that has one, and returns whether that differs from the old one. */
+    synchronized boolean changeQuota(Bytes id, long quota) {
+        long old = quotas.getOrDefault(id, UNLIMITED);
+
+        if (old == UNLIMITED || old == quota) {
+            return false;
+        }
+        quotas.put(id, quota);
+        write();
+        return true;
     }
 
     synchronized void remove(Bytes id) {

@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -36,6 +38,7 @@ public final class Spaces {
     /** The id of the protocol between the members of a space. */
     public static final String PROTOCOL = "/starling/spaces/1.0.0";
 
+    private static final int UNHEARD_MAX = 100;
     private static final Duration LOAD_TIMEOUT = Duration.ofHours(1);
     static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -67,6 +70,9 @@ public final class Spaces {
     private final SharedHeap heap;
     private final Pending<Boolean> loaded;
     private final List<Consumer<? super String>> problemListeners = new CopyOnWriteArrayList<>();
+    /** The first reports that had no listener, such as those from loading. */
+    private final Queue<String> unheard = new LinkedBlockingQueue<>(UNHEARD_MAX);
+
     private volatile Keeping keeping = new Keeping(anybody -> false, 0);
 
     /** Guards itself. A space is here from the start of its loading. */
@@ -162,7 +168,7 @@ public final class Spaces {
         Space.requireName(name);
         Space.requireName(ownName);
         Identity recoveryKey = Identity.generate(opener.random());
-        Space space = add(Administration.found(recoveryKey).id(), Long.MAX_VALUE);
+        Space space = add(Administration.found(recoveryKey).id(), SpaceIndex.UNLIMITED);
         space.found(recoveryKey, name, ownName);
         if (host.store().isPresent() && !space.driver.awaitStored(STORE_TIMEOUT)) {
             discard(space);
@@ -194,7 +200,7 @@ public final class Spaces {
         long startNs = host.eventLoop().nowNs();
         Link link = Link.parse(
                 Link.isLink(invitation) ? invitation : Codes.redeem(peer, Code.parseUserInput(invitation), timeout));
-        Space space = add(link.space(), Long.MAX_VALUE);
+        Space space = add(link.space(), SpaceIndex.UNLIMITED);
         try {
             new Joining(space.driver, link.alsoAt(members))
                     .run(timeout.minusNanos(host.eventLoop().nowNs() - startNs));
@@ -258,14 +264,20 @@ public final class Spaces {
      * {@linkplain Space#addKeeper added} it, and from then on serves all members. It keeps the spaces that it has, whatever the condition is later.
      *
      * @param from decides on a handler thread whether a peer may bring a new space
-     * @param bytesMax the quota of each new space, with its files; the commits of all spaces take at most a quarter of the heap
+     * @param bytesMax the quota of each space that it keeps, with its files; the commits of all spaces take at most a quarter of the heap
      * @throws IllegalArgumentException if the quota is not positive
      */
     public Spaces keep(Predicate<? super PeerId> from, long bytesMax) {
         if (bytesMax <= 0) {
             throw new IllegalArgumentException("a keeper's quota must be positive, not " + bytesMax);
         }
-        keeping = new Keeping(Objects.requireNonNull(from, "from"), bytesMax);
+        long quota = Math.min(bytesMax, SpaceIndex.UNLIMITED - 1);
+        keeping = new Keeping(Objects.requireNonNull(from, "from"), quota);
+        for (Space space : running) {
+            if (index.changeQuota(space.driver.replica.log().space(), quota)) {
+                space.driver.setQuota(quota);
+            }
+        }
         return this;
     }
 
@@ -317,18 +329,22 @@ public final class Spaces {
 
     /**
      * Adds a listener for human-readable reports that a space cannot be stored, is damaged, has reached a quota or has withdrawn changes. Without
-     * a listener, the reports are logged as warnings through {@link System#getLogger}.
+     * a listener, the reports are logged as warnings through {@link System#getLogger}. The first listener also gets those, such as the ones from loading.
      *
      * @param listener called on any thread while a space is locked; it must not block or use a space
      */
     public Spaces onProblem(Consumer<? super String> listener) {
         problemListeners.add(Objects.requireNonNull(listener, "listener"));
+        for (String problem = unheard.poll(); problem != null; problem = unheard.poll()) {
+            report(problem);
+        }
         return this;
     }
 
     private void report(String problem) {
         if (problemListeners.isEmpty()) {
             System.getLogger(Spaces.class.getName()).log(System.Logger.Level.WARNING, problem);
+            var unused = unheard.offer(problem);
         }
         for (Consumer<? super String> listener : problemListeners) {
             try {

@@ -38,8 +38,11 @@ import dev.starling.spaces.Withdrawal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -379,6 +382,38 @@ class SpacesTest {
         assertThat(family.receipt().await(Receipt.Progress::kept, TIMEOUT)).isFalse();
         assertThat(family.receipt().progress().saved()).isTrue();
         assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("quota"));
+    }
+
+    @Test
+    void a_keeper_takes_the_rest_once_its_quota_is_raised() {
+        Machine box = addKeeper(50_000);
+        add(family, "x".repeat(100_000));
+        Receipt receipt = family.receipt();
+        assertThat(receipt.await(Receipt.Progress::kept, TIMEOUT)).isFalse();
+
+        box.spaces.keep(ann.id()::equals, 1 << 20);
+
+        assertThat(receipt.await(Receipt.Progress::kept, TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void damage_that_is_found_while_loading_reaches_the_first_listener() {
+        add(family, "x".repeat(100_000));
+        assertThat(family.receipt().await(Receipt.Progress::saved, TIMEOUT)).isTrue();
+        ann.host.crash();
+        ann.run(() -> {
+            try (Stream<Path> all = Files.walk(ann.host.folder())) {
+                Path journal = all.filter(Files::isRegularFile)
+                        .max(Comparator.comparingLong(SpacesTest::sizeOf))
+                        .orElseThrow();
+                byte[] content = Files.readAllBytes(journal);
+                Arrays.fill(content, 20_000, 80_000, (byte) 0);
+                return Files.write(journal, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            }
+        });
+        ann.start();
+
+        assertThat(problems).anyMatch(problem -> problem.contains("was damaged in the store"));
     }
 
     @Test
