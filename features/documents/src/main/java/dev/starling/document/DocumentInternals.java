@@ -151,6 +151,29 @@ final class DocumentInternals implements DocumentAccess {
     }
 
     @Override
+    public List<String> texts(Document document) {
+        List<String> texts = new ArrayList<>();
+        for (ClientStructs client : document.store().writers()) {
+            for (int i = 0; i < client.size(); i++) {
+                if (client.at(i) instanceof Item first && first.left == null && first.key == null) {
+                    texts.add(charactersFrom(first));
+                }
+            }
+        }
+        return texts;
+    }
+
+    private static String charactersFrom(Item first) {
+        StringBuilder text = new StringBuilder();
+        for (Item item = first; item != null; item = item.right) {
+            if (!item.isDeleted() && item.content instanceof ItemContent.Text run) {
+                text.append(run.chars());
+            }
+        }
+        return text.toString();
+    }
+
+    @Override
     public List<byte[]> stateInParts(Document document) {
         return document.stateInParts();
     }

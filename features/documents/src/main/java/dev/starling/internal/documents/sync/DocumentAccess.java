@@ -74,6 +74,9 @@ public interface DocumentAccess {
     /** Returns the ids that are deleted in a document. This visits all its items. */
     IdRanges deletedIds(Document document);
 
+    /** Returns the visible characters of each text in a document. This visits all its items. */
+    List<String> texts(Document document);
+
     /** Like {@link Document#encodeState}, as small updates that are to be applied in order. An empty document has none. */
     List<byte[]> stateInParts(Document document);
 

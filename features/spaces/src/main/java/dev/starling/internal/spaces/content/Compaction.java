@@ -20,8 +20,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,6 +39,9 @@ public final class Compaction {
     /** With as many covers, the act has less than half of its largest size. */
     private static final int ITEMS_MAX = 7_000;
 
+    /** A document's content, and the files that it refers to. */
+    private record State(Bytes content, Set<Pin> pins) {}
+
     private final Replica replica;
     private final OwnFeeds own;
     private final Contents contents;
@@ -50,7 +55,7 @@ public final class Compaction {
     /** The length up to which the snapshots contain each feed. */
     private final Map<FeedReader, Integer> ends = new HashMap<>();
 
-    private final SortedMap<String, Bytes> states = new TreeMap<>();
+    private final SortedMap<String, State> states = new TreeMap<>();
     private boolean blocked;
 
     /**
@@ -134,7 +139,11 @@ public final class Compaction {
                 blocked |= someWithdrawn;
             }
         }
-        states.put(name, Bytes.wrap(document.encodeState()));
+        Bytes content = Bytes.wrap(document.encodeState());
+        Set<Pin> pins = new LinkedHashSet<>(Reference.pinsIn(content));
+        // An edit inside a reference splits it in the encoding, even if that edit has been deleted again.
+        CRDT.texts(document).forEach(text -> Reference.addPins(text, pins));
+        states.put(name, new State(content, pins));
     }
 
     /** Returns whether valid commits could not be covered, in a document that has withdrawn ones. */
@@ -176,7 +185,7 @@ public final class Compaction {
     /** Returns whether a built document had a reference that its snapshot lacks. The attempt must be ready. */
     boolean dropsReference() {
         return states.entrySet().stream().anyMatch(state -> {
-            Set<Pin> live = new HashSet<>(Reference.pinsIn(state.getValue()));
+            Set<Pin> live = state.getValue().pins();
             return partsOf(state.getKey()).stream()
                     .filter(this::takes)
                     .flatMap(Part::pins)
@@ -189,13 +198,15 @@ public final class Compaction {
         long before = 0;
         long after = 0;
         for (Map.Entry<String, List<Part>> document : removed().entrySet()) {
-            Bytes state = states.getOrDefault(document.getKey(), Bytes.EMPTY);
-            Set<Pin> live = new HashSet<>(Reference.pinsIn(state));
+            State state = Objects.requireNonNull(states.get(document.getKey()));
+            Set<Pin> live = state.pins();
             if (document.getValue().stream().flatMap(Part::pins).anyMatch(pin -> !live.contains(pin))) {
                 return true;
             }
             before += document.getValue().stream().mapToLong(Part::weight).sum();
-            after += state.length() + OwnFeeds.SNAPSHOT_OVERHEAD_BYTES + (long) live.size() * OwnFeeds.PIN_BYTES;
+            after += state.content().length()
+                    + OwnFeeds.SNAPSHOT_OVERHEAD_BYTES
+                    + (long) live.size() * OwnFeeds.PIN_BYTES;
         }
         return after < before * 3 / 4;
     }
@@ -213,7 +224,8 @@ public final class Compaction {
         Map<Bytes, Position> snapshots = new TreeMap<>();
         Set<Bytes> replaced = new TreeSet<>();
         removed.forEach((name, gone) -> {
-            segments.addAll(own.snapshot(new Change(name, states.getOrDefault(name, Bytes.EMPTY))));
+            State state = Objects.requireNonNull(states.get(name));
+            segments.addAll(own.snapshot(new Change(name, state.content()), List.copyOf(state.pins())));
             snapshots.put(segments.getLast().header().id(), segments.getLast().endPosition());
             gone.stream()
                     .filter(Part::isSnapshot)

@@ -134,12 +134,12 @@ public final class OwnFeeds {
     }
 
     /** Returns a new feed with a document's state, which is not in the replica yet. This device must be a writer's. */
-    List<Segment> snapshot(Change state) {
+    List<Segment> snapshot(Change state, List<Pin> pins) {
         FeedHeader header = newHeader(/* isSnapshot= */ true).orElseThrow();
         Bytes key = replica.keyForWriting();
         Seal seal = new Seal(replica.keyring().key(key).orElseThrow(), header.id());
         Bytes content = state.content();
-        List<Pin> pins = Reference.pinsIn(content);
+
         List<Segment> segments = new ArrayList<>();
         // A reference is longer than its pin, so the pieces suffice for all pins.
         for (int piece = 0; piece * PIECE_BYTES < content.length(); piece++) {

@@ -354,6 +354,17 @@ class CompactionTest {
     }
 
     @Test
+    void a_reference_in_a_text_keeps_its_file_after_a_typing_error_inside_it_is_corrected() {
+        ann.append("see " + PHOTO.text());
+        ann.edit(document -> document.text("text").insert(30, "?"));
+        ann.edit(document -> document.text("text").delete(30, 1));
+
+        ann.compact();
+
+        assertThat(ann.replica.feeds().pins().all()).containsExactly(PHOTO.pin());
+    }
+
+    @Test
     @Tag("large")
     void a_long_history_is_compacted_unless_all_of_it_is_still_needed() {
         ann.append("x".repeat(2 << 20));
