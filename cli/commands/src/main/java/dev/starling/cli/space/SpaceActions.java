@@ -135,7 +135,7 @@ final class SpaceActions {
         if (!current) {
             request.note("no other device has responded, so this may be out of date");
         }
-        Set<PeerId> confirmed = current ? confirmations.await() : Set.of();
+        Set<PeerId> confirmed = current ? confirmations.survey() : Set.of();
         Set<PeerId> connected = space.connected();
         summarize(space);
         for (Member member : space.members()) {

@@ -21,14 +21,30 @@ public record Confirmations(Space space, PeerId self, Duration timeout) {
 
     /** Returns whether the space has no other device that could confirm anything. */
     public boolean isAlone() {
+        return others().isEmpty();
+    }
+
+    private List<PeerId> others() {
         return space.members().stream()
                 .flatMap(member -> member.devices().stream())
-                .allMatch(self::equals);
+                .filter(device -> !device.equals(self))
+                .toList();
+    }
+
+    /** Gives all devices a short time to confirm everything so far, because a keeper responds before a member behind a NAT. */
+    public Set<PeerId> survey() {
+        Receipt receipt = space.receipt();
+        var _ = receipt.await(progress -> holders(progress).containsAll(others()), briefly());
+        return holders(receipt.progress());
+    }
+
+    private Duration briefly() {
+        return Collections.min(List.of(timeout, CATCH_UP));
     }
 
     /** Gets the changes of a replica that is online. A removal would otherwise withdraw them. Returns false if none has responded. */
     public boolean catchUp() {
-        return isAlone() || space.awaitSynced(Collections.min(List.of(timeout, CATCH_UP)));
+        return isAlone() || space.awaitSynced(briefly());
     }
 
     /**
