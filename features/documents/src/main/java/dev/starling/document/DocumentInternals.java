@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -151,16 +152,26 @@ final class DocumentInternals implements DocumentAccess {
     }
 
     @Override
-    public List<String> texts(Document document) {
-        List<String> texts = new ArrayList<>();
+    public byte[] visibleContent(Document document) {
+        StructWriter out = StructWriter.format1();
         for (ClientStructs client : document.store().writers()) {
             for (int i = 0; i < client.size(); i++) {
-                if (client.at(i) instanceof Item first && first.left == null && first.key == null) {
-                    texts.add(charactersFrom(first));
+                if (client.at(i) instanceof Item item) {
+                    writeVisible(item, out);
                 }
             }
         }
-        return texts;
+        return out.toBytes();
+    }
+
+    private static void writeVisible(Item item, StructWriter out) {
+        if (item.left == null && item.key == null) {
+            out.string(charactersFrom(item));
+        }
+        if (!item.isDeleted() && !(item.content instanceof ItemContent.Text)) {
+            out.string(Objects.requireNonNullElse(item.key, ""));
+            item.content.write(out, 0);
+        }
     }
 
     private static String charactersFrom(Item first) {

@@ -158,13 +158,19 @@ final class FileStore {
         }
     }
 
-    /** Erases those of these files for which a condition still holds. */
+    /** Erases those of these files for which a condition still holds, and throws only after it has tried all. */
     void erase(List<Pin> pins, Predicate<Pin> condition) throws IOException {
+        IOException failure = null;
         for (Pin pin : pins) {
             try (StoredFile file = open(pin)) {
                 file.eraseIf(() -> condition.test(pin));
+                deleteNote(pin);
+            } catch (IOException failed) {
+                failure = failed;
             }
-            deleteNote(pin);
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

@@ -54,6 +54,9 @@ final class FileSupplier {
     /** The sessions whose neighbours know that this device collects. */
     private final Set<Session> asked = new HashSet<>();
 
+    /** The number of unanswered offers to each device, including those of supplies that have ended. */
+    private final Map<Bytes, Integer> offers = new HashMap<>();
+
     private boolean askAgain;
     /** The files that this device has added and referenced in this run, and that no collector has confirmed. */
     private final Set<Pin> unconfirmed = new HashSet<>();
@@ -127,7 +130,13 @@ final class FileSupplier {
             if (each.supply().takeListing(confirmed, nowNs)) {
                 tasks.add(() -> list(each));
             }
-            each.supply().takeOffers(confirmed, nowNs).forEach(pin -> tasks.add(() -> offer(each, pin)));
+            Bytes device = each.session().device();
+            if (offers.getOrDefault(device, 0) <= Supply.OFFERS_MAX) {
+                for (Pin pin : each.supply().takeOffers(confirmed, nowNs)) {
+                    offers.merge(device, 1, Integer::sum);
+                    tasks.add(() -> offer(each, pin));
+                }
+            }
             deadlineNs = Math.min(deadlineNs, each.supply().deadlineNs());
         }
         return deadlineNs;
@@ -206,6 +215,7 @@ final class FileSupplier {
 
     private void onAnswer(Running to, Pin pin, Answer answer) {
         Bytes device = to.session().device();
+        offers.computeIfPresent(device, (any, count) -> count > 1 ? count - 1 : null);
         boolean own = to.supply().owes(pin);
         to.supply().onAnswer(pin, answer, driver.nowNs());
         if (answer == Answer.HELD) {

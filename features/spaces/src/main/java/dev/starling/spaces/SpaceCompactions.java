@@ -42,19 +42,26 @@ final class SpaceCompactions {
 
     private void runAutomatic(Compaction attempt) {
         try {
-            build(attempt);
-            driver.request(() -> {
-                compactor.finish(attempt);
-                if (attempt.isBlockedByWithdrawal() && !reportedBlock) {
-                    reportedBlock = true;
-                    driver.report("cannot compact all of its history, because some edits build on withdrawn changes;"
-                            + " restore those, or discard them");
-                }
-                return true;
-            });
+            try {
+                build(attempt);
+            } finally {
+                finish(attempt);
+            }
         } catch (PeerException closed) {
             // The next run starts again.
         }
+    }
+
+    private void finish(Compaction attempt) {
+        driver.request(() -> {
+            compactor.finish(attempt);
+            if (attempt.isBlockedByWithdrawal() && !reportedBlock) {
+                reportedBlock = true;
+                driver.report("cannot compact all of its history, because some edits build on withdrawn changes;"
+                        + " restore those, or discard them");
+            }
+            return true;
+        });
     }
 
     private void build(Compaction attempt) {

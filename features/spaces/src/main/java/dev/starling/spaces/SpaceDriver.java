@@ -367,6 +367,10 @@ final class SpaceDriver {
 
     /** The caller holds the lock. */
     Receipt.Progress progress(long version, long mark) {
+        boolean saved = store != null && replica.isDurable(version);
+        if (own.hasDetachedCommits()) {
+            return new Receipt.Progress(saved, Set.of(), Set.of());
+        }
         Set<PeerId> keepers = new TreeSet<>();
         Set<PeerId> devices = new TreeSet<>();
         for (Bytes device : links.holders(mark)) {
@@ -381,10 +385,7 @@ final class SpaceDriver {
                     .filter(seat -> seat.role() != Role.KEEPER)
                     .ifPresent(seat -> devices.add(peerOf(device)));
         }
-        return new Receipt.Progress(
-                store != null && replica.isDurable(version),
-                Collections.unmodifiableSet(keepers),
-                Collections.unmodifiableSet(devices));
+        return new Receipt.Progress(saved, Collections.unmodifiableSet(keepers), Collections.unmodifiableSet(devices));
     }
 
     /** Blocks until all changes so far are on this device's disk. Returns false if there is none, or it fails. */

@@ -16,6 +16,7 @@ import dev.starling.internal.spaces.files.Inventory;
 import dev.starling.internal.spaces.files.Layout;
 import dev.starling.internal.spaces.files.Supply.Answer;
 import dev.starling.internal.spaces.sync.Replica;
+import dev.starling.internal.spaces.sync.Session;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,6 +68,7 @@ final class SpaceFiles {
     private boolean tidying;
     private boolean reportedDamage;
     private long retryNs;
+    private long prunings;
     private long resets;
     /** No file is erased until a neighbour has confirmed this mark. */
     private long erasingMark;
@@ -114,6 +116,10 @@ final class SpaceFiles {
 
     /** Follows the replica's pins. The caller holds the lock. */
     void settle() {
+        if (prunings != replica.feeds().prunings()) {
+            prunings = replica.feeds().prunings();
+            askForRefused();
+        }
         // After a load or an undone compaction, commits may be missing. Files without a pin then count as leftovers.
         boolean releasing = started && resets == replica.feeds().resets();
         resets = replica.feeds().resets();
@@ -172,7 +178,12 @@ final class SpaceFiles {
     }
 
     private boolean mayErase(long version) {
-        return journalIntact && replica.isDurable(version) && driver.links.confirmedMark() >= erasingMark;
+        return journalIntact
+                && replica.isDurable(version)
+                && driver.links.confirmedMark() >= erasingMark
+                && replica.sessions().stream()
+                        .filter(Session::isEstablished)
+                        .allMatch(session -> session.confirmedMark() >= erasingMark);
     }
 
     private void tidy(List<Pin> due) {
@@ -197,11 +208,15 @@ final class SpaceFiles {
         driver.change(() -> {
             tidying = false;
             retryNs = driver.nowNs() + pauseNs;
-            if (!refusals.isEmpty()) {
-                refusals.clear();
-                supplier.askAgain();
-            }
+            askForRefused();
         });
+    }
+
+    private void askForRefused() {
+        if (!refusals.isEmpty()) {
+            refusals.clear();
+            supplier.askAgain();
+        }
     }
 
     /** Removes all files, and blocks until that is durable. */

@@ -74,8 +74,8 @@ public interface DocumentAccess {
     /** Returns the ids that are deleted in a document. This visits all its items. */
     IdRanges deletedIds(Document document);
 
-    /** Returns the visible characters of each text in a document. This visits all its items. */
-    List<String> texts(Document document);
+    /** Returns bytes that contain each visible text, string and key of a document in UTF-8, and no deleted one. This visits all its items. */
+    byte[] visibleContent(Document document);
 
     /** Like {@link Document#encodeState}, as small updates that are to be applied in order. An empty document has none. */
     List<byte[]> stateInParts(Document document);

@@ -72,7 +72,11 @@ public final class Compaction {
         memoryBytesMax = replica.bytesMax();
         parts = contents.parts();
         contents.readers()
-                .forEach(reader -> ends.put(reader, discarding ? reader.read : Math.min(reader.read, reader.valid)));
+                .forEach(reader -> ends.put(
+                        reader,
+                        discarding && reader.read >= reader.valid
+                                ? reader.branch.length()
+                                : Math.min(reader.read, reader.valid)));
         parts.forEach((name, all) -> {
             List<Part> taken = all.stream().filter(this::takes).toList();
             if (taken.size() > 1 || taken.stream().anyMatch(part -> !part.isSnapshot())) {
@@ -114,11 +118,15 @@ public final class Compaction {
         if (remaining.isEmpty() || isOutdated()) {
             return Optional.empty();
         }
-        String name = remaining.removeLast();
+        String name = remaining.getLast();
         List<Part> taken = partsOf(name).stream().filter(this::takes).toList();
         boolean someWithdrawn = taken.size() < partsOf(name).size();
         List<Update> updates = Part.decrypt(taken);
-        return Optional.of(() -> build(name, taken, updates, someWithdrawn));
+        return Optional.of(() -> {
+            build(name, taken, updates, someWithdrawn);
+            // If the build has thrown, this attempt never becomes ready.
+            remaining.removeLast();
+        });
     }
 
     private void build(String name, List<Part> taken, List<Update> updates, boolean someWithdrawn) {
@@ -139,11 +147,10 @@ public final class Compaction {
                 blocked |= someWithdrawn;
             }
         }
-        Bytes content = Bytes.wrap(document.encodeState());
-        Set<Pin> pins = new LinkedHashSet<>(Reference.pinsIn(content));
-        // An edit inside a reference splits it in the encoding, even if that edit has been deleted again.
-        CRDT.texts(document).forEach(text -> Reference.addPins(text, pins));
-        states.put(name, new State(content, pins));
+        // The encoded state has the keys of deleted entries, and splits a reference in a text at each deleted
+        // character.
+        Set<Pin> pins = new LinkedHashSet<>(Reference.pinsIn(Bytes.wrap(CRDT.visibleContent(document))));
+        states.put(name, new State(Bytes.wrap(document.encodeState()), pins));
     }
 
     /** Returns whether valid commits could not be covered, in a document that has withdrawn ones. */

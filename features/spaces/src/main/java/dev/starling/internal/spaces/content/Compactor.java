@@ -114,6 +114,7 @@ public final class Compactor {
     public void finish(Compaction attempt) {
         running = false;
         if (!attempt.isReady()) {
+            probed = 0;
             return;
         }
         probed = startSequence;

@@ -169,6 +169,11 @@ public final class OwnFeeds {
         return writers.containsKey(feed.id());
     }
 
+    /** Returns whether commits of this run follow a gap, so that no neighbour can get them. */
+    public boolean hasDetachedCommits() {
+        return replica.feeds().detached().stream().anyMatch(writers::containsKey);
+    }
+
     /** Passes all commits to the replica. */
     public void flush() {
         writers.values().forEach(Writer::sign);

@@ -56,15 +56,12 @@ public record Reference(Pin pin, Bytes key) {
         if (update.length() < CHARS) {
             return List.of();
         }
+        String text = new String(update.backingArray(), StandardCharsets.ISO_8859_1);
         Set<Pin> pins = new LinkedHashSet<>();
-        addPins(new String(update.backingArray(), StandardCharsets.ISO_8859_1), pins);
-        return List.copyOf(pins);
-    }
-
-    static void addPins(String text, Set<Pin> pins) {
         for (int at = text.indexOf(PREFIX); at >= 0 && at + CHARS <= text.length(); at = text.indexOf(PREFIX, at + 1)) {
             parse(text.substring(at, at + CHARS)).ifPresent(reference -> pins.add(reference.pin()));
         }
+        return List.copyOf(pins);
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class Compactions {
                 pending.add(entry);
             }
         }
-        applied = largestComplete(
+        applied = CompleteSet.of(
                 all, settled.stream().filter(entry -> !roster.isVoid(entry)).toList(), holds);
         Set<Bytes> replaced = replacedBy(applied);
         applied.forEach(entry -> snapshots.putAll(bodyOf(entry).snapshots()));
@@ -66,39 +66,6 @@ public final class Compactions {
 
     public static Body.Compact bodyOf(Entry compaction) {
         return (Body.Compact) compaction.body();
-    }
-
-    private static List<Entry> largestComplete(
-            List<Entry> all, List<Entry> candidates, BiPredicate<Bytes, Position> holds) {
-        Set<Bytes> roots = new HashSet<>();
-        candidates.forEach(entry -> roots.add(entry.id()));
-        while (true) {
-            List<Entry> reached = withBases(all, roots);
-            Set<Bytes> replaced = replacedBy(reached);
-            Set<Bytes> incomplete = new HashSet<>();
-            for (Entry entry : reached) {
-                if (bodyOf(entry).base().stream().anyMatch(incomplete::contains)
-                        || bodyOf(entry).snapshots().entrySet().stream()
-                                .anyMatch(one -> !replaced.contains(one.getKey())
-                                        && !holds.test(one.getKey(), one.getValue()))) {
-                    incomplete.add(entry.id());
-                }
-            }
-            if (!roots.removeAll(incomplete)) {
-                return reached;
-            }
-        }
-    }
-
-    /** Returns some compactions and all that they build on, in the log's order. */
-    private static List<Entry> withBases(List<Entry> all, Set<Bytes> roots) {
-        Set<Bytes> reached = new HashSet<>(roots);
-        for (Entry entry : all.reversed()) {
-            if (reached.contains(entry.id())) {
-                reached.addAll(bodyOf(entry).base());
-            }
-        }
-        return all.stream().filter(entry -> reached.contains(entry.id())).toList();
     }
 
     private static Set<Bytes> replacedBy(List<Entry> compactions) {

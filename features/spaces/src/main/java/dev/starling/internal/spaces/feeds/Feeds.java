@@ -31,7 +31,13 @@ public final class Feeds {
     /** The commits that a segment has added to a feed. */
     public record Growth(Feed feed, Segment added) {}
 
+    /** Thrown for a segment whose predecessors this replica lacks. */
+    public static final class Gap extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+    }
+
     private static final int FEED_OVERHEAD_BYTES = 1024;
+    private static final int PIN_OVERHEAD_BYTES = 100;
 
     /** The number of a cut's latest feeds that get earlier positions too, because other replicas may lack their ends. */
     private static final int RECENT_FEEDS = 8;
@@ -47,6 +53,7 @@ public final class Feeds {
     private final Pins pins = new Pins();
     private Compactions compactions;
     private long bytes;
+    private long waitingBytes;
     private long prunings;
     private long resets;
 
@@ -70,6 +77,16 @@ public final class Feeds {
     /** Returns the approximate memory use. */
     public long bytes() {
         return bytes;
+    }
+
+    /** Returns the part of {@link #bytes} that the snapshots of compactions take which are not applied. */
+    public long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Returns the ids of the feeds that have commits above a gap, which no neighbour gets. */
+    public Set<Bytes> detached() {
+        return Collections.unmodifiableSet(detached.keySet());
     }
 
     /** Returns the state after the last {@link #update}. */
@@ -124,7 +141,9 @@ public final class Feeds {
             }
         }
         if (base == null) {
-            require(verified, "a segment does not continue its feed");
+            if (!verified) {
+                throw new Gap();
+            }
             detach(id, segment);
             return Optional.empty();
         }
@@ -133,15 +152,16 @@ public final class Feeds {
         }
         int from = segment.start().length() + known;
         List<Bytes> commits = segment.commits().subList(known, hashes.size());
-        long weight = Segment.weightOf(commits);
-        require(base.unsignedBytes(from) + weight <= Segment.BYTES_MAX, "a segment is too long");
+        require(base.unsignedBytes(from) + Segment.weightOf(commits) <= Segment.BYTES_MAX, "a segment is too long");
         require(
                 verified || segment.isSignedBy(log.get(header.seat()).device(), hashes.getLast()),
                 "a segment has a wrong signature");
         boolean forks = from < base.length();
+        long weight = memoryOf(commits);
         weight += forks || !feeds.containsKey(id) ? FEED_OVERHEAD_BYTES + base.weight(base.floor(), from) : 0;
         reserve.accept(weight);
         bytes += weight;
+        waitingBytes += header.isSnapshot() ? weight : 0;
         if (forks) {
             base = base.prefix(from);
             feed.branches.add(base);
@@ -151,6 +171,14 @@ public final class Feeds {
         commits.forEach(commit -> CommitHeader.pinsOf(commit).forEach(pins::add));
         register(feed);
         return Optional.of(new Growth(feed, added));
+    }
+
+    private static long memoryOf(List<Bytes> commits) {
+        long memory = Segment.weightOf(commits);
+        for (Bytes commit : commits) {
+            memory += (long) PIN_OVERHEAD_BYTES * CommitHeader.pinsOf(commit).size();
+        }
+        return memory;
     }
 
     private Feed newFeed(FeedHeader header) {
@@ -184,7 +212,7 @@ public final class Feeds {
 
     private void detach(Bytes feed, Segment segment) {
         detached.computeIfAbsent(feed, any -> new ArrayList<>()).add(segment);
-        bytes += Segment.weightOf(segment.commits());
+        bytes += memoryOf(segment.commits());
         segment.commits().forEach(commit -> CommitHeader.pinsOf(commit).forEach(pins::add));
     }
 
@@ -195,7 +223,7 @@ public final class Feeds {
             return List.of();
         }
         detached.remove(feed.id());
-        waiting.forEach(segment -> bytes -= Segment.weightOf(segment.commits()));
+        waiting.forEach(segment -> bytes -= memoryOf(segment.commits()));
         waiting.sort(Comparator.comparingInt(Segment::end));
         return waiting;
     }
@@ -259,10 +287,16 @@ public final class Feeds {
         detached.values().forEach(segments -> segments.forEach(segment -> held.add(segment.commits())));
         Set<Pin> remaining = new LinkedHashSet<>();
         for (List<Bytes> commits : held) {
-            bytes += Segment.weightOf(commits);
+            bytes += memoryOf(commits);
             commits.forEach(commit -> remaining.addAll(CommitHeader.pinsOf(commit)));
         }
         pins.retain(remaining);
+        waitingBytes = feeds.values().stream()
+                .filter(feed ->
+                        feed.header().isSnapshot() && !compactions.snapshots().containsKey(feed.id()))
+                .flatMap(feed -> feed.branches.stream())
+                .mapToLong(branch -> FEED_OVERHEAD_BYTES + memoryOf(branch.commits()))
+                .sum();
     }
 
     /** Returns the feeds that have a client id. There are several only if a writer has searched for a collision. */

@@ -54,8 +54,7 @@ public final class Supply {
     private final Map<Pin, Pinned> owed = new HashMap<>();
 
     private final NavigableSet<Pinned> owedByMark = new TreeSet<>(Comparator.comparingLong(Pinned::mark)
-            .thenComparing(file -> file.copy().pin().id())
-            .thenComparingLong(file -> file.copy().pin().size()));
+            .thenComparing(file -> file.copy().pin()));
 
     private int failures;
     private long retryNs = Env.NEVER;

@@ -29,7 +29,11 @@ public final class Neighbours {
     /** The pause after many failures grows by this much for each member, which bounds the traffic of a device that is alone. */
     private static final long PAUSE_PER_MEMBER_NS = 180 * Nanos.SECOND;
 
+    /** The pause grows faster with each such number of members, because a device that is alone calls them all. */
+    private static final int MEMBERS_PER_DOUBLING = 32;
+
     private static final class Attempts {
+        boolean isKeeper;
         int failures;
         long nextNs;
     }
@@ -80,6 +84,7 @@ public final class Neighbours {
         roster.seats().stream()
                 .filter(seat -> seat.role() == Role.KEEPER && !seat.device().equals(own))
                 .forEach(seat -> wanted.add(seat.device()));
+        wanted.forEach(keeper -> attempts.computeIfAbsent(keeper, any -> new Attempts()).isKeeper = true);
         walk(ring, own, ring.size() < SMALL_SPACE ? ring.size() : SUCCESSORS, linked, wanted);
         walk(ring, shortcut, 1, linked, wanted);
 
@@ -125,7 +130,8 @@ public final class Neighbours {
         lastRoster = null;
         calling.remove(device);
         Attempts state = attempts.computeIfAbsent(device, any -> new Attempts());
-        state.failures = synced ? 1 : state.failures + 1;
+        int doublings = state.isKeeper || state.failures == 0 ? 1 : 1 + members / MEMBERS_PER_DOUBLING;
+        state.failures = synced ? 1 : state.failures + doublings;
         Backoff backoff = Backoff.exponential(Nanos.SECOND, Math.max(1, members) * PAUSE_PER_MEMBER_NS);
         state.nextNs = nowNs + backoff.jitteredDelayNs(state.failures, random);
     }

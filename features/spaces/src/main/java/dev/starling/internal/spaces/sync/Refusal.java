@@ -12,6 +12,6 @@ public enum Refusal {
     FULL,
     /** The other side has violated the protocol. */
     MALFORMED,
-    /** The replica has lost commits with a compaction, so a new session must compare the items again. */
+    /** The replica lacks commits that the other side takes for sent, so a new session must compare the items again. */
     RESET
 }

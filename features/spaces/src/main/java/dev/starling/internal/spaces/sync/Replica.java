@@ -153,9 +153,9 @@ public final class Replica {
         return bytesMax() - bytes();
     }
 
-    /** Returns the approximate memory use, which the quota limits. */
+    /** Returns the approximate memory use that the quota limits. The snapshots that wait for their compaction take only headroom. */
     public long bytes() {
-        return actBytes + feeds.bytes();
+        return actBytes + feeds.bytes() - feeds.waitingBytes();
     }
 
     /** Returns the number of malformed or unauthorized items and messages so far. */
@@ -332,16 +332,7 @@ public final class Replica {
             mark++;
         }
         sessions.forEach(session -> session.endUnlessMember(/* byItself= */ session == source));
-        Set<Bytes> inEffect = feeds.compactions().snapshots().keySet();
         applyCompactions();
-        // A neighbour has discarded the snapshots of a compaction that was outdated before it was settled.
-        feeds.compactions().applied().stream()
-                .map(Compactions::bodyOf)
-                .filter(compaction -> !compaction.epoch().equals(roster.epoch()))
-                .flatMap(compaction -> compaction.snapshots().keySet().stream())
-                .filter(id -> !inEffect.contains(id))
-                .flatMap(id -> feeds.find(id).stream())
-                .forEach(feed -> sessions.forEach(session -> session.outbox.offer(feed, Comparison.ABSENT)));
     }
 
     /** Applies the compactions whose snapshots have arrived. That is put off while more of them arrive. */
@@ -375,6 +366,9 @@ public final class Replica {
     void receive(Segment segment, Session source) {
         try {
             add(segment, /* verified= */ false, source);
+        } catch (Feeds.Gap gap) {
+            dropped++;
+            source.onGap();
         } catch (IllegalArgumentException unauthorized) {
             dropped++;
         }
@@ -397,7 +391,9 @@ public final class Replica {
     private Optional<Feeds.Growth> addToFeed(Segment segment, boolean verified) {
         boolean isSnapshot = segment.header().isSnapshot();
         Optional<Feeds.Growth> result = feeds.add(segment, verified, more -> {
-            if (!verified && (bytes() + more) / (isSnapshot ? HEADROOM : 1) > bytesMax()) {
+            if (!verified
+                    && (isSnapshot ? (bytes() + feeds.waitingBytes() + more) / HEADROOM : bytes() + more)
+                            > bytesMax()) {
                 throw new Full();
             }
         });

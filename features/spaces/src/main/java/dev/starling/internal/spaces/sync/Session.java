@@ -63,6 +63,9 @@ public final class Session {
 
     private boolean ended;
     private boolean full;
+    /** Whether the neighbour has sent commits whose predecessors this replica lacks, such as after it has discarded a snapshot. */
+    private boolean gap;
+
     private @Nullable Refusal refusal;
 
     private long sentMark;
@@ -232,6 +235,10 @@ public final class Session {
         });
     }
 
+    void onGap() {
+        gap = true;
+    }
+
     void offer(Signal signal) {
         if (isEstablished() && signals.size() < SIGNALS_MAX) {
             signals.add(signal.encoded());
@@ -299,6 +306,11 @@ public final class Session {
     }
 
     private Optional<Bytes> pollMarks() {
+        if (gap) {
+            // The neighbour has all of this side's items now, and must get no confirmation.
+            refuse(Refusal.RESET);
+            return Optional.ofNullable(urgent.poll());
+        }
         if (sentMark < replica.mark()) {
             sentMark = replica.mark();
             return Optional.of(message(MARK, out -> out.varUint(sentMark)));

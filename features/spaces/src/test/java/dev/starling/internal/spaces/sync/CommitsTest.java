@@ -281,6 +281,22 @@ class CommitsTest {
     }
 
     @Test
+    void a_neighbour_does_not_name_a_device_without_a_disk_as_a_holder() {
+        Device cat = ann.admit("cat", READER);
+        ann.append("hello");
+        long mark = ann.replica.raiseMark();
+        ann.replica.hearsay().follow(mark);
+        ann.replica.maintain();
+
+        ann.meet(bob);
+        bob.meet(cat);
+        ann.meet(bob);
+
+        assertThat(cat.text()).isEqualTo("hello");
+        assertThat(ann.replica.hearsay().holders(mark)).isEmpty();
+    }
+
+    @Test
     void a_keeper_over_its_quota_says_so_and_still_takes_a_removal() {
         Device box = new Device("box", 1, 100_000);
         box.join(ann.invite(KEEPER), ann);

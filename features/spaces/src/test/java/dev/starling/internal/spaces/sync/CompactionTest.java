@@ -10,15 +10,20 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.documents.sync.DocumentAccess;
 import dev.starling.internal.spaces.acts.Body;
+import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.content.Compaction;
 import dev.starling.internal.spaces.content.Reference;
+import dev.starling.internal.spaces.feeds.CommitHeader;
+import dev.starling.internal.spaces.feeds.FeedHeader;
 import dev.starling.internal.spaces.feeds.Pin;
 import dev.starling.internal.spaces.feeds.Segment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,6 +257,42 @@ class CompactionTest {
     }
 
     @Test
+    void an_administrator_does_not_compact_while_it_lacks_the_key_of_a_snapshot() {
+        bob.append("early");
+        Device.Link link = ann.invite(ADMINISTRATOR);
+        ann.meet(bob);
+        Device cat = new Device("cat");
+        cat.join(link, bob);
+        bob.append(" late");
+        cat.meet(bob);
+        // Ann has not heard of Cat, so her next key has no box for that device.
+        ann.administration.withdraw(ann.invite(READER).invitation());
+        ann.compact();
+        cat.takeAllOf(ann);
+        cat.replica.applyDueCompactions();
+
+        cat.compact();
+        Device.settle(ann, bob, cat);
+
+        assertThat(List.of(ann.text(), bob.text(), cat.text())).containsOnly("early late");
+    }
+
+    @Test
+    void a_document_that_is_too_large_to_build_keeps_its_commits() {
+        Device small = new Device("small", 1, 50_000);
+        small.join(ann.invite(ADMINISTRATOR), ann);
+        small.append("hello");
+        small.edit("large", document -> document.text("text").insert(0, "x".repeat(100_000)));
+
+        small.compact();
+        Device.settle(small, ann);
+
+        assertThat(ann.document("large").text("text").length()).isEqualTo(100_000);
+        assertThat(ann.text()).isEqualTo("hello");
+        assertThat(commitsOf(ann)).isOne();
+    }
+
+    @Test
     void concurrent_compactions_both_apply_and_the_next_one_unites_them() {
         Device cat = ann.admit("cat", ADMINISTRATOR);
         ann.edit("one", document -> document.text("text").insert(0, "1"));
@@ -291,6 +332,7 @@ class CompactionTest {
         assertThat(bob.text()).isEmpty();
 
         assertThat(rescuer.meet(bob).refusal()).contains(Refusal.RESET);
+        assertThat(bob.own.hasDetachedCommits()).isTrue();
         Device restarted = bob.copy();
         Device.settle(rescuer, restarted);
 
@@ -362,6 +404,78 @@ class CompactionTest {
         ann.compact();
 
         assertThat(ann.replica.feeds().pins().all()).containsExactly(PHOTO.pin());
+    }
+
+    @Test
+    void a_reference_keeps_its_file_as_a_key_or_a_format_until_that_is_deleted() {
+        ann.edit(document -> document.map("map").set(PHOTO.text(), "caption"));
+        ann.edit(document -> document.text("text").insert(0, "link", Map.of("href", VIDEO.text())));
+        ann.compact();
+        assertThat(ann.replica.feeds().pins().all()).containsExactly(PHOTO.pin(), VIDEO.pin());
+
+        ann.edit(document -> document.map("map").delete(PHOTO.text()));
+        ann.compact();
+
+        assertThat(ann.replica.feeds().pins().all()).containsExactly(VIDEO.pin());
+    }
+
+    @Test
+    void a_compaction_that_waits_for_an_administrator_takes_no_room_from_commits() {
+        ann.admitOwn("phone");
+        Device box = new Device("box", 1, 100_000);
+        box.join(ann.invite(KEEPER), ann);
+        ann.append("x".repeat(55_000));
+        ann.compact();
+        ann.meet(box);
+
+        ann.append("more");
+
+        assertThat(ann.meet(box).refusal()).isEmpty();
+        assertThat(List.of(commitsOf(box), snapshotsOf(box))).containsExactly(2, 1L);
+    }
+
+    @Test
+    void withdrawn_commits_under_an_unknown_key_can_be_discarded() {
+        ann.remove(bob);
+        FeedHeader header = new FeedHeader(bob.seat(), bob.seat(), bob.seat(), /* isSnapshot= */ false);
+        Bytes commit = new CommitHeader(Optional.of(VIDEO.key()), List.of(PHOTO.pin())).encode();
+        bob.replica.addOwn(Segment.signed(bob.identity, header, new Position(0, header.id()), List.of(commit)));
+        ann.takeAllOf(bob);
+
+        ann.compact(/* discarding= */ true);
+
+        assertThat(ann.replica.feeds().pins().all()).isEmpty();
+    }
+
+    @Test
+    void a_keeper_that_has_discarded_a_snapshot_confirms_nothing_until_it_has_that_again() {
+        Device cat = ann.admit("cat", ADMINISTRATOR);
+        Device box = ann.admit("box", KEEPER);
+        Device.settle(ann, bob, cat, box);
+        ann.append("a");
+        ann.compact();
+        ann.meet(cat);
+        cat.replica.maintain();
+        ann.append("b");
+        Session calling = ann.replica.open(box.key(), /* calling= */ true);
+        Session serving = box.replica.open(ann.key(), /* calling= */ false);
+        Runnable turn = () -> {
+            calling.poll().ifPresent(message -> serving.receive(message, Device.NOW_MS));
+            serving.poll().ifPresent(message -> calling.receive(message, Device.NOW_MS));
+        };
+        while (snapshotsOf(box) == 0) {
+            turn.run();
+        }
+        bob.remove(bob);
+        box.takeActsOf(bob);
+        ann.takeActsOf(cat);
+
+        IntStream.range(0, 20).forEach(any -> turn.run());
+
+        assertThat(calling.confirmedMark()).isZero();
+        assertThat(calling.refusal()).contains(Refusal.RESET);
+        assertThat(ann.meet(box).refusal()).isEmpty();
+        assertThat(box.replica.items()).isEqualTo(ann.replica.items());
     }
 
     @Test
