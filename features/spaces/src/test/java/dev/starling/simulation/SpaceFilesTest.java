@@ -671,13 +671,17 @@ class SpaceFilesTest {
         Machine box = addKeeper(64 << 20);
         String photo = ann.post("photo", PHOTO);
         bob.join(WRITER).fetch(photo);
-        bob.host.disconnect(ofMinutes(2));
+        bob.host.disconnect(ofMinutes(4));
         bob.space()
                 .document("favourites")
                 .edit(document -> document.map("files").set("best", photo));
         delete(ann, "photo");
         ann.run(family::compact);
         world.run(TIMEOUT);
+        assertThat(box.files())
+                .as("the files while Bob's session may still deliver a reference")
+                .hasSize(1);
+        world.run(ofMinutes(3));
         assertThat(box.files()).isEmpty();
 
         world.run(ofMinutes(15));
