@@ -17,6 +17,7 @@ import dev.starling.spaces.Author;
 import dev.starling.spaces.Role;
 import dev.starling.spaces.Space;
 import dev.starling.spaces.Spaces;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Browsers at Bob's room server, which serves a document of Ann's space. */
+@StillUses(accounts = StillUses.OPEN_STREAM, reason = "the members keep their sessions open")
 class SpaceBrowsersTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int SYNC = 0;

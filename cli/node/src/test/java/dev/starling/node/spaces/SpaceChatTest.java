@@ -12,6 +12,7 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.spaces.Role;
 import dev.starling.spaces.Space;
 import dev.starling.spaces.Spaces;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The chat and the names of a space, in the simulator. */
-final class SpaceChatTest {
+final @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the members keep their sessions open")
+class SpaceChatTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
