@@ -41,6 +41,10 @@ final class Joining {
         long mark = driver.request(() -> {
             contacts.forEach(driver.links::addContact);
             driver.links.hurry();
+            if (link.invitation().equals(link.space())) {
+                replica.keyring().useRecoveryKey(link.key());
+                replica.maintain();
+            }
             return replica.raiseMark();
         });
         contacts.keySet().forEach(device -> driver.host().spawn("space join", () -> ask(device)));
@@ -49,7 +53,12 @@ final class Joining {
             var unused = driver.await(() -> isFinal(refusal) || isComplete(mark), timeout);
             joined = driver.read(() -> isComplete(mark));
         } finally {
-            driver.change(() -> over = true);
+            driver.change(() -> {
+                over = true;
+                // This seals the keys that the recovery key has opened to this device.
+                replica.maintain();
+                replica.keyring().useRecoveryKey(null);
+            });
         }
         if (!joined) {
             throw driver.read(this::failure);
@@ -131,12 +140,12 @@ final class Joining {
                     PeerException.Code.TIMEOUT,
                     "this device has been admitted, and waits for "
                             + (replica.keyring().isEmpty()
-                                    ? "the key, which it gets once a device of another person is online"
+                                    ? "the key, which a keeper lacks; it gets that once a member's device has been online"
                                     : "the rest of the content")
-                            + "; that continues in the background, and joining again waits for it");
+                            + "; that continues whenever this device is online, and joining again waits for it");
         }
         String ended = switch (Optional.ofNullable(refusal).orElse(Refusal.UNKNOWN)) {
-            case EXPIRED -> "has expired by the clock of the member that was asked";
+            case EXPIRED -> "has expired, unless the clock of its inviter or of the member that was asked is wrong";
             case WITHDRAWN -> "has been withdrawn, or its inviter has been removed";
             case USED_UP -> "has been used already";
             case REMOVED -> "has admitted this device before, which has since been removed";
@@ -153,6 +162,6 @@ final class Joining {
                                 ? "the members that were reached do not know the invitation; try again when the inviting"
                                         + " device has been online"
                                 : "no member that the link names is reachable; try again when one is online, and use"
-                                        + " the same seed as they do");
+                                        + " the same seed as they do, or name another member");
     }
 }

@@ -8,6 +8,7 @@ import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.spaces.acts.Wire;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -19,9 +20,13 @@ import java.util.stream.Stream;
 record Link(Bytes space, Bytes invitation, Identity key, List<Multiaddr> contacts) {
     private static final String PREFIX = "starling-space:";
     private static final int CHECKSUM_BYTES = 4;
+    /** Fewer digits do not reach the secret key. */
+    private static final int DIGITS_MIN = 100;
 
     static boolean isLink(String text) {
-        return text.contains(PREFIX);
+        // An error about a code would repeat the text, so a link without its prefix counts too.
+        return text.toLowerCase(Locale.ROOT).contains(PREFIX)
+                || text.replaceAll("[^a-zA-Z2-7]", "").length() >= DIGITS_MIN;
     }
 
     Link alsoAt(List<Multiaddr> more) {
@@ -42,11 +47,12 @@ record Link(Bytes space, Bytes invitation, Identity key, List<Multiaddr> contact
         return PREFIX + Multibase.BASE32.encodeDigits(Bytes.concat(content, checksum(content)));
     }
 
-    /** Parses a link, also if a mail program has wrapped or quoted it. */
+    /** Parses a link, also if a mail program has wrapped, quoted or capitalized it. */
     static Link parse(String text) {
         try {
-            String digits =
-                    text.substring(text.indexOf(PREFIX) + PREFIX.length()).replaceAll("[^a-z2-7]", "");
+            String lower = text.toLowerCase(Locale.ROOT);
+            String digits = lower.substring(lower.contains(PREFIX) ? lower.indexOf(PREFIX) + PREFIX.length() : 0)
+                    .replaceAll("[^a-z2-7]", "");
             Bytes all = Multibase.BASE32.decodeDigits(digits);
             Wire.require(all.length() > CHECKSUM_BYTES, "it is too short");
             Bytes content = all.slice(0, all.length() - CHECKSUM_BYTES);

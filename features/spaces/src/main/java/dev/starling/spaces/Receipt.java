@@ -14,7 +14,7 @@ public final class Receipt {
      * Where the changes are durable. A replica without a store counts nowhere.
      *
      * @param saved whether they are on this device's disk
-     * @param keepers the keepers that have confirmed them to this device, and also have each file in them that this device has added
+     * @param keepers the keepers that have confirmed them to this device, and for {@link Space#receipt} also have each file in them that this device has added
      * @param devices the other devices of persons that have confirmed them to this device, or to a keeper or member that it has met
      *     since; these may lack the files
      */
@@ -28,16 +28,18 @@ public final class Receipt {
     private final SpaceDriver driver;
     private final long version;
     private final long mark;
+    private final boolean withFiles;
 
-    Receipt(SpaceDriver driver, long version, long mark) {
+    Receipt(SpaceDriver driver, long version, long mark, boolean withFiles) {
         this.driver = driver;
         this.version = version;
         this.mark = mark;
+        this.withFiles = withFiles;
     }
 
     /** Returns the present state. */
     public Progress progress() {
-        return driver.read(() -> driver.progress(version, mark));
+        return driver.read(() -> driver.progress(version, mark, withFiles));
     }
 
     /** Calls a listener on a handler thread whenever more is confirmed, starting with what is confirmed already. */
@@ -53,7 +55,7 @@ public final class Receipt {
 
     /** Blocks until a condition holds, such as {@code Progress::kept}. Returns false after the timeout, or when the peer closes. */
     public boolean await(Predicate<? super Progress> condition, Duration timeout) {
-        return driver.await(() -> condition.test(driver.progress(version, mark)), timeout);
+        return driver.await(() -> condition.test(driver.progress(version, mark, withFiles)), timeout);
     }
 
     /** Blocks until the changes are on the disk of a keeper or another device. Returns false after the timeout. */

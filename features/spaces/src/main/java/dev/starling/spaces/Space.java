@@ -70,13 +70,15 @@ public final class Space implements Predicate<PeerId> {
             Bytes person = administration.takeSeat(key);
             administration.name(Optional.empty(), name);
             administration.name(Optional.of(person), ownName);
+            // A person that joins with the recovery link has this name until it is renamed.
+            administration.name(Optional.of(replica.log().space()), "Administrator");
         });
     }
 
     static String requireName(String name) {
         if (name.isBlank() || name.length() > NAME_CHARS_MAX) {
             throw new IllegalArgumentException("a name in a space must have 1 to " + NAME_CHARS_MAX
-                    + " characters and not be blank, but this one has " + name.length());
+                    + " characters, but this one " + (name.isBlank() ? "is blank" : "has " + name.length()));
         }
         return name;
     }
@@ -216,7 +218,7 @@ public final class Space implements Predicate<PeerId> {
 
     /** Returns a receipt for everything that this replica has now. */
     public Receipt receipt() {
-        return driver.request(driver::receipt);
+        return driver.request(() -> driver.receipt(/* withFiles= */ true));
     }
 
     /** Blocks until this replica and another one have exchanged everything, and each that has a store has made it durable. Returns false after the timeout. */
@@ -238,7 +240,7 @@ public final class Space implements Predicate<PeerId> {
     private Receipt change(Runnable changing) {
         return driver.request(() -> {
             changing.run();
-            return driver.receipt();
+            return driver.receipt(/* withFiles= */ false);
         });
     }
 
@@ -369,6 +371,15 @@ public final class Space implements Predicate<PeerId> {
         catchUp();
         return change(
                 () -> administration.removeDevice(SpaceDriver.deviceOf(device).orElse(Bytes.EMPTY)));
+    }
+
+    /**
+     * Blocks until another replica has told this device that it is no member, and returns that replica. After a departure, it has then stored
+     * all that it takes from this device, so {@link Spaces#delete} may follow. Returns empty after the timeout.
+     */
+    public Optional<PeerId> awaitLeft(Duration timeout) {
+        var unused = driver.await(() -> driver.links.informant().isPresent(), timeout);
+        return driver.read(driver.links::informant).map(SpaceDriver::peerOf);
     }
 
     private void catchUp() {

@@ -86,7 +86,7 @@ final class SpaceCompactions {
                     return Optional.empty();
                 }
                 attempt.publish();
-                return Optional.of(driver.receipt());
+                return Optional.of(driver.receipt(/* withFiles= */ false));
             });
             if (receipt.isPresent()) {
                 return receipt.get();

@@ -360,13 +360,13 @@ final class SpaceDriver {
     // ---- receipts
 
     /** The caller holds the lock. */
-    Receipt receipt() {
+    Receipt receipt(boolean withFiles) {
         replica.hearsay().follow(replica.raiseMark());
-        return new Receipt(this, replica.version(), replica.mark());
+        return new Receipt(this, replica.version(), replica.mark(), withFiles);
     }
 
     /** The caller holds the lock. */
-    Receipt.Progress progress(long version, long mark) {
+    Receipt.Progress progress(long version, long mark, boolean withFiles) {
         boolean saved = store != null && replica.isDurable(version);
         if (own.hasDetachedCommits()) {
             return new Receipt.Progress(saved, Set.of(), Set.of());
@@ -376,7 +376,7 @@ final class SpaceDriver {
         for (Bytes device : links.holders(mark)) {
             replica.roster()
                     .seatOf(device)
-                    .filter(seat -> seat.role() != Role.KEEPER || files.supplier.hasFiles(device, mark))
+                    .filter(seat -> seat.role() != Role.KEEPER || !withFiles || files.supplier.hasFiles(device, mark))
                     .ifPresent(seat -> (seat.role() == Role.KEEPER ? keepers : devices).add(peerOf(device)));
         }
         for (Bytes device : replica.hearsay().holders(mark)) {

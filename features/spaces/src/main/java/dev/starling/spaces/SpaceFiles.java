@@ -359,8 +359,8 @@ final class SpaceFiles {
         if (driver.read(replica::seat)
                 .filter(seat -> seat.role().includes(Role.WRITER))
                 .isEmpty()) {
-            throw new IllegalStateException(
-                    "this device may not add files to the space; ask an administrator for the role of a writer");
+            throw new IllegalStateException("this device may not add files to the space; ask an administrator for "
+                    + (isMember() ? "the role of a writer" : "a new invitation"));
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Carries a space's sessions on streams, with one thread for each direction. The space's lock guards its fields. */
 final class SpaceLinks {
@@ -46,7 +47,8 @@ final class SpaceLinks {
     private final Map<Bytes, List<Multiaddr>> contacts = new HashMap<>();
     private final Set<Bytes> reportedFull = new HashSet<>();
     private long confirmedMark;
-    private boolean toldOfRemoval;
+    /** A replica that has told this device that it is no member. */
+    private @Nullable Bytes informant;
 
     SpaceLinks(SpaceDriver driver) {
         this.driver = driver;
@@ -59,6 +61,11 @@ final class SpaceLinks {
         Set<Bytes> devices = new TreeSet<>();
         replica.sessions().stream().filter(Session::isEstablished).forEach(session -> devices.add(session.device()));
         return devices;
+    }
+
+    /** Returns a replica that knows that this device is no member, once no session can deliver anything more. */
+    Optional<Bytes> informant() {
+        return Optional.ofNullable(informant).filter(device -> linked().isEmpty());
     }
 
     long confirmedMark() {
@@ -85,7 +92,7 @@ final class SpaceLinks {
     /** Starts the calls that are due, and returns the time of the next. The caller does not hold the lock. */
     long call(long nowNs) {
         // A device that has left goes on calling until another replica knows that.
-        if (driver.read(() -> replica.seat().isEmpty() && toldOfRemoval)) {
+        if (driver.read(() -> replica.seat().isEmpty() && informant != null)) {
             return Env.NEVER;
         }
         for (Bytes device : driver.read(() -> neighbours.due(replica.roster(), linked(), nowNs))) {
@@ -224,8 +231,11 @@ final class SpaceLinks {
 
     private void noteProgress(Session session) {
         confirmedMark = Math.max(confirmedMark, session.confirmedMark());
-        toldOfRemoval =
-                replica.seat().isEmpty() && (toldOfRemoval || session.refusal().equals(Optional.of(Refusal.REMOVED)));
+        if (replica.seat().isPresent()) {
+            informant = null;
+        } else if (session.refusal().equals(Optional.of(Refusal.REMOVED))) {
+            informant = session.device();
+        }
         if (session.confirmedMark() > 0) {
             stored.put(session.device(), session.storedMark());
         }

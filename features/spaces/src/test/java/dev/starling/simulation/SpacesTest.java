@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -382,6 +383,43 @@ class SpacesTest {
         assertThat(family.receipt().await(Receipt.Progress::kept, TIMEOUT)).isFalse();
         assertThat(family.receipt().progress().saved()).isTrue();
         assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("quota"));
+    }
+
+    @Test
+    void the_recovery_link_and_a_keeper_suffice_when_the_only_device_is_lost() {
+        addKeeper(1 << 20);
+        add(family, "milk");
+        family.remove(admit(new Machine("eve"), "Eve", READER).self().orElseThrow());
+        assertThat(family.receipt().await(Receipt.Progress::kept, TIMEOUT)).isTrue();
+        String link = family.recoveryLink().orElseThrow();
+        ann.host.crash();
+
+        bob.join(link.substring(link.indexOf(':') + 1).toUpperCase(Locale.ROOT));
+        Space recovered = bob.start().list().getFirst();
+
+        assertThat(items(recovered)).isEqualTo(List.of("milk"));
+        assertThat(recovered.self().orElseThrow().name()).isEqualTo("Administrator");
+    }
+
+    @Test
+    void a_device_that_has_left_learns_that_another_knows_it_also_after_a_restart() {
+        Space joined = admit(bob, "Bob", WRITER);
+        assertThat(joined.awaitLeft(TIMEOUT)).isEmpty();
+
+        joined.remove(joined.self().orElseThrow());
+
+        assertThat(joined.awaitLeft(TIMEOUT)).contains(ann.id());
+        assertThat(bob.start().list().getFirst().awaitLeft(TIMEOUT)).contains(ann.id());
+    }
+
+    @Test
+    void a_file_that_exceeds_a_keepers_quota_does_not_hold_back_the_receipt_of_a_change_of_the_members() {
+        addKeeper(50_000);
+        add(family, ann.run(() -> family.blobs().add(new byte[100_000])).reference());
+
+        assertThat(family.rename(member(family, "Ann"), "Anna").awaitConfirmed(TIMEOUT))
+                .isTrue();
+        assertThat(family.receipt().await(Receipt.Progress::kept, TIMEOUT)).isFalse();
     }
 
     @Test

@@ -82,6 +82,7 @@ final class SpaceActions {
             inviteByCode(space, invitation, lifetime);
             return;
         }
+        request.confirmations(space).requireSaved();
         request.result(new InvitationLinkEvent(invitation.id(), invitation.link()), invitation.link());
         request.note("send this link privately; the guest runs 'starling space join' while a keeper or a member is"
                 + " online, as with 'starling up'");
@@ -118,7 +119,7 @@ final class SpaceActions {
 
     private void join() {
         List<Multiaddr> members =
-                request.argumentsFrom(1).stream().map(Multiaddr::parse).toList();
+                request.argumentsFrom(1).stream().map(this::withPeerId).toList();
         List<Space> before = held.get().list();
         Space space = held.get().join(request.argument(0), members, request.timeout());
         summarize(before.contains(space) ? space : held.watch(space));
@@ -163,13 +164,12 @@ final class SpaceActions {
     }
 
     private void addKeeper(Space space) {
-        Multiaddr given = Multiaddr.parse(request.argument(1));
-        PeerId keeper = given.peerId()
-                .orElseGet(() -> held.peer().connect(given, request.timeout()).remote());
+        Multiaddr address = withPeerId(request.argument(1));
+        PeerId keeper = address.peerId().orElseThrow();
         if (space.memberOf(keeper)
                 .filter(member -> member.role() == Role.KEEPER)
                 .isEmpty()) {
-            space.addKeeper(request.argument(2), given.peerId().isPresent() ? given : given.withPeerId(keeper));
+            space.addKeeper(request.argument(2), address);
         }
         Confirmations confirmations = request.confirmations(space);
         boolean kept = confirmations.awaitFrom(keeper);
@@ -177,6 +177,14 @@ final class SpaceActions {
             throw new CommandFailed("the keeper has not confirmed the space; it must be online, and admit this device,"
                     + " as with 'starling up --keep-allow " + confirmations.self() + "'");
         }
+    }
+
+    /** Asks the peer at an address for its id, unless the address has one. */
+    private Multiaddr withPeerId(String address) {
+        Multiaddr given = Multiaddr.parse(address);
+        return given.peerId().isPresent()
+                ? given
+                : given.withPeerId(held.peer().connect(given, request.timeout()).remote());
     }
 
     private Space caughtUp() {
@@ -248,7 +256,14 @@ final class SpaceActions {
     /** A second attempt finds this device removed, and only waits for the confirmation. */
     private void leave(Space space) {
         space.self().ifPresent(space::remove);
-        requireConfirmed(space, Optional.of("left the space"));
+        Confirmations confirmations = request.confirmations(space);
+        confirmations.requireSaved();
+        // A replica confirms only once to a device that has left, so a further receipt could never be confirmed.
+        Set<PeerId> informed = confirmations.isAlone()
+                ? Set.of()
+                : space.awaitLeft(confirmations.timeout()).map(Set::of).orElse(Set.of());
+        print(space, "left the space", informed);
+        requireAny(space, informed);
         delete(space);
     }
 
@@ -260,7 +275,11 @@ final class SpaceActions {
     }
 
     private void requireConfirmed(Space space, Optional<String> change) {
-        if (report(space, change).isEmpty() && !request.confirmations(space).isAlone()) {
+        requireAny(space, report(space, change));
+    }
+
+    private void requireAny(Space space, Set<PeerId> holders) {
+        if (holders.isEmpty() && !request.confirmations(space).isAlone()) {
             throw new CommandFailed("no other device has confirmed this, so the others do not know it yet. It is stored"
                     + " here, and is sent when this device and a member or keeper are online, as with 'starling up'");
         }
@@ -268,21 +287,24 @@ final class SpaceActions {
 
     /** Waits for the confirmations, and returns their devices. They are printed with the change, if there is one. */
     private Set<PeerId> report(Space space, Optional<String> change) {
-        Confirmations confirmations = request.confirmations(space);
-        Set<PeerId> holders = confirmations.await();
+        Set<PeerId> holders = request.confirmations(space).await();
+        change.ifPresent(text -> print(space, text, holders));
+        return holders;
+    }
+
+    private void print(Space space, String text, Set<PeerId> holders) {
         List<String> names = holders.stream()
                 .map(id -> nameOf(space, id))
                 .distinct()
                 .sorted()
                 .toList();
-        change.ifPresent(text -> request.result(
+        request.result(
                 new ChangedEvent(
                         space.id(), text, holders.stream().map(PeerId::toString).toList()),
                 text,
-                confirmations.isAlone()
+                request.confirmations(space).isAlone()
                         ? "the space has no other device"
-                        : "confirmed by: " + (names.isEmpty() ? "no other device" : String.join(", ", names))));
-        return holders;
+                        : "confirmed by: " + (names.isEmpty() ? "no other device" : String.join(", ", names)));
     }
 
     private static List<PeerId> devicesOf(Space space) {

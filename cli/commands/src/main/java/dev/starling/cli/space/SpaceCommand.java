@@ -332,7 +332,8 @@ public final class SpaceCommand extends ActionsCommand {
                 paramLabel = "PEER",
                 order = 1,
                 converter = NamedPeer.Converter.class,
-                description = "Also ask this member or keeper, as a contact, ticket or peer id; may be repeated.")
+                description =
+                        "Also ask this member or keeper, as a contact, ticket, peer id or address; may be repeated.")
         private List<NamedPeer> members = new ArrayList<>();
 
         Join(Shell shell) {

@@ -6,6 +6,7 @@ import dev.starling.node.control.ControlFrame.Message;
 import dev.starling.node.spaces.Confirmations;
 import dev.starling.node.spaces.HeldSpaces;
 import dev.starling.node.spaces.SpaceLookup;
+import dev.starling.spaces.Role;
 import dev.starling.spaces.Space;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,11 @@ record SpaceRequest(HeldSpaces held, Message message, Consumer<Message> events, 
     }
 
     Space space() {
+        // A device that a keeper has admitted learns the space's name together with its key.
+        spaces().stream()
+                .filter(space -> space.name().isEmpty()
+                        && space.self().filter(own -> own.role() != Role.KEEPER).isPresent())
+                .forEach(space -> confirmations(space).catchUp());
         return SpaceLookup.space(spaces(), argument(0));
     }
 

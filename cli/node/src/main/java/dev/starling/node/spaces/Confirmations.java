@@ -53,16 +53,26 @@ public record Confirmations(Space space, PeerId self, Duration timeout) {
      * @throws PeerException with {@code STORAGE} if this device cannot store it
      */
     public Set<PeerId> await() {
+        Receipt receipt = requireSaved();
+        if (!isAlone() && space.awaitSynced(timeout)) {
+            var _ = receipt.await(progress -> holders(progress).containsAll(space.connected()), STRAGGLERS);
+        }
+        return holders(receipt.progress());
+    }
+
+    /**
+     * Waits until this device has stored everything so far, and returns the receipt for that.
+     *
+     * @throws PeerException with {@code STORAGE} if it cannot
+     */
+    public Receipt requireSaved() {
         Receipt receipt = space.receipt();
         if (!receipt.await(Receipt.Progress::saved, DISK)) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "this device cannot store the space; check the disk and its free space");
         }
-        if (!isAlone() && space.awaitSynced(timeout)) {
-            var _ = receipt.await(progress -> holders(progress).containsAll(space.connected()), STRAGGLERS);
-        }
-        return holders(receipt.progress());
+        return receipt;
     }
 
     /** Waits until one device has stored everything so far, and returns false after the timeout. */

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a space that one device holds. It derives them from the acts alone, so they need no storage of their own. It trusts no box and
@@ -35,7 +36,6 @@ public final class Keyring {
     private final ActLog log;
     private final Bytes device;
     private final byte[] secret;
-    private final byte[] exchangeKey;
 
     private final SortedMap<Bytes, Bytes> held = new TreeMap<>();
     /** The shares of each key, including wrong ones. */
@@ -52,12 +52,13 @@ public final class Keyring {
 
     private Bytes boxedKey = Bytes.EMPTY;
     private int actsRead;
+    /** The X25519 secret of the recovery key, while this device joins with it. */
+    private byte @Nullable [] recoverySecret;
 
     public Keyring(ActLog log, Identity identity) {
         this.log = log;
         device = identity.publicKey();
         secret = X25519.fromEd25519Seed(identity.seed().backingArray());
-        exchangeKey = X25519.publicKey(secret);
     }
 
     /** Reads the acts that the log has gained, and returns whether they have opened a key. */
@@ -85,11 +86,22 @@ public final class Keyring {
         return held.size() > before;
     }
 
+    /** Also opens the boxes for the recovery key from now on, or stops that. */
+    public void useRecoveryKey(@Nullable Identity key) {
+        recoverySecret = key == null ? null : X25519.fromEd25519Seed(key.seed().backingArray());
+        if (key != null) {
+            new TreeSet<>(shares.keySet())
+                    .stream().filter(id -> !held.containsKey(id) && openBox(id)).forEach(this::followLinks);
+        }
+    }
+
     private boolean openBox(Bytes id) {
         for (Body.Shares some : shares.getOrDefault(id, List.of())) {
             for (Map.Entry<Bytes, Bytes> box : some.boxes().entrySet()) {
-                if (isOwnSeat(box.getKey())) {
-                    byte[] key = SealedBox.open(box.getValue().backingArray(), exchangeKey, secret);
+                byte[] opener =
+                        box.getKey().equals(log.space()) ? recoverySecret : isOwnSeat(box.getKey()) ? secret : null;
+                if (opener != null) {
+                    byte[] key = SealedBox.open(box.getValue().backingArray(), X25519.publicKey(opener), opener);
                     if (key != null && isKey(id, Bytes.wrap(key))) {
                         held.put(id, Bytes.wrap(key));
                         return true;
@@ -161,7 +173,11 @@ public final class Keyring {
     private Body.Shares missingShares(Bytes id, Bytes key, Roster roster) {
         List<Body.Shares> existing = shares.getOrDefault(id, List.of());
         Map<Bytes, Bytes> newBoxes = new TreeMap<>();
-        for (Roster.Seat seat : roster.seats()) {
+        // The space's id stands for the recovery key, so that a keeper and that key suffice when all devices are lost.
+        List<Roster.Seat> recipients = new ArrayList<>(roster.seats());
+        recipients.add(
+                new Roster.Seat(log.space(), log.invitation(log.space()).key(), log.space(), Role.ADMINISTRATOR));
+        for (Roster.Seat seat : recipients) {
             if (seat.role() != Role.KEEPER) {
                 box(key, seat)
                         .filter(box -> existing.stream()
