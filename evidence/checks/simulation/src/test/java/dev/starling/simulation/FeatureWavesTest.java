@@ -233,7 +233,9 @@ class FeatureWavesTest {
                 // A space keeps each act, and the author of each feed.
                 "internal.spaces.sync.Replica items",
                 "internal.spaces.content.Contents readers",
-                "internal.spaces.sync.Replica seenSignals");
+                // These are caches of 4,096 entries.
+                "internal.spaces.sync.Replica seenSignals",
+                "spaces.SpaceFiles erased");
     }
 
     /** The first guest gives up its join, and the second one its download. */
