@@ -183,7 +183,7 @@ public final class Contents {
             }
         }
         if (loading) {
-            // An earlier run has reported the stored ones.
+            // Withdrawals that are loaded from the store were reported when they arrived.
             withdrawals.clear();
         }
     }
