@@ -113,8 +113,8 @@ final class SpaceActions {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailed("no guest has joined in time, so the code is withdrawn"));
         // The guest's key may follow its admission.
-        var _ = request.confirmations(space).awaitFrom(guest);
-        requireConfirmed(space, Optional.of(nameOf(space, guest) + " has joined with the device " + guest));
+        Set<PeerId> holders = request.confirmations(space).awaitGuest(guest);
+        print(space, nameOf(space, guest) + " has joined with the device " + guest, holders);
     }
 
     private void join() {

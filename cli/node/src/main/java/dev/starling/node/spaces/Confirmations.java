@@ -54,10 +54,7 @@ public record Confirmations(Space space, PeerId self, Duration timeout) {
      */
     public Set<PeerId> await() {
         Receipt receipt = requireSaved();
-        if (!isAlone() && space.awaitSynced(timeout)) {
-            var _ = receipt.await(progress -> holders(progress).containsAll(space.connected()), STRAGGLERS);
-        }
-        return holders(receipt.progress());
+        return !isAlone() && space.awaitSynced(timeout) ? withStragglers(receipt) : holders(receipt.progress());
     }
 
     /**
@@ -73,6 +70,31 @@ public record Confirmations(Space space, PeerId self, Duration timeout) {
                     "this device cannot store the space; check the disk and its free space");
         }
         return receipt;
+    }
+
+    /**
+     * Waits until a new device has stored everything so far, or has disconnected, and returns the devices that have stored it. A guest
+     * that has what it needs ends its command, possibly before it has been asked for a confirmation.
+     *
+     * @throws PeerException with {@code STORAGE} if this device cannot store it, and with {@code TIMEOUT} if the guest does neither
+     */
+    public Set<PeerId> awaitGuest(PeerId guest) {
+        Receipt receipt = requireSaved();
+        if (!receipt.await(
+                progress ->
+                        holders(progress).contains(guest) || !space.connected().contains(guest),
+                timeout)) {
+            throw new PeerException(
+                    PeerException.Code.TIMEOUT,
+                    "the guest has been admitted, but lacks some of the content; it gets the rest when it is online"
+                            + " together with a member or keeper, as with 'starling up'");
+        }
+        return withStragglers(receipt);
+    }
+
+    private Set<PeerId> withStragglers(Receipt receipt) {
+        var _ = receipt.await(progress -> holders(progress).containsAll(space.connected()), STRAGGLERS);
+        return holders(receipt.progress());
     }
 
     /** Waits until one device has stored everything so far, and returns false after the timeout. */
