@@ -1,7 +1,7 @@
 // Starts the processes that the rows compare, and measures their commands.
 //
 // Each process is one device at a time, and takes these commands as JSON lines:
-//   open {folder, transport, serving}   → {port}; loads what the folder has, and stays offline unless it is serving
+//   open {folder, transport, security, serving} → {port}; loads what the folder has, and stays offline unless it is serving
 //   create, close
 //   invite                              → {invitation}
 //   join {invitation, port}             fetches, verifies and stores all changes
@@ -28,7 +28,7 @@ class Device extends Host {
   }
 
   open (folder, more = {}) {
-    return this.call('open', { folder, transport: settings.transport, serving: false, ...more })
+    return this.call('open', { folder, transport: settings.transport, security: settings.security, serving: false, ...more })
   }
 }
 
@@ -54,10 +54,10 @@ export async function measure (devices, work) {
   return { ...result, ...spent, cpusMs, cpuMs: cpusMs.reduce((sum, ms) => sum + ms) }
 }
 
-/** Runs a round repeatedly, and returns the first one's figures, and the median of each figure after the warm-ups. */
+/** Runs a round repeatedly, telling it whether it is a warm-up, and returns the first one's figures, and the median of each figure after the warm-ups. */
 export async function coldAndWarm (round) {
   const all = []
-  while (all.length < 1 + settings['warm-ups'] + settings.rounds) all.push(await round())
+  while (all.length < 1 + settings['warm-ups'] + settings.rounds) all.push(await round(all.length > 0 && all.length <= settings['warm-ups']))
   const warm = all.slice(-settings.rounds)
   const median = values => values.sort((one, other) => one - other)[values.length >> 1]
   return { cold: all[0], warm: all[0].map((_, i) => median(warm.map(figures => figures[i]))) }

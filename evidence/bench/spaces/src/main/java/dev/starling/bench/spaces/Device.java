@@ -7,6 +7,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
@@ -25,6 +26,9 @@ final class Device implements AutoCloseable {
         online = arguments.required("serving").asBoolean();
         peer = world.peer(folder.identity(), options -> {
             options.srp(false).store(folder.store()).gate((_, _, _) -> online);
+            if (arguments.required("security").asString().equals("tls")) {
+                options.security(List.of("tls"));
+            }
             if (online) {
                 options.listen(addressOf(0));
             }
