@@ -46,7 +46,8 @@ final class SpaceDriver {
     /** Members pass keys on after a random delay of up to this much for each device, so that few of them do the same. */
     private static final long MAINTENANCE_NS_PER_DEVICE = Nanos.SECOND / 5;
 
-    private static final Duration LONGEST_WAIT = Duration.ofDays(1);
+    /** The real world sets no timer for a wait of this length, and the simulator's clock does not overflow. */
+    private static final Duration LONGEST_WAIT = Duration.ofDays(10 * 365);
 
     private final Peer peer;
     private final ProtocolHost host;

@@ -4,11 +4,13 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.spaces.acts.Body;
 import dev.starling.internal.spaces.sync.Neighbours;
 import dev.starling.internal.spaces.sync.Refusal;
 import dev.starling.internal.spaces.sync.Replica;
 import dev.starling.internal.spaces.sync.Session;
+import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import java.nio.ByteBuffer;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -110,7 +113,32 @@ final class SpaceLinks {
                 }
             });
         }
+        driver.read(() -> surplusStreams(nowNs)).forEach(this::hangUp);
         return driver.read(neighbours::deadlineNs);
+    }
+
+    /** A session that has not yet delivered this device's changes goes on. */
+    private List<Stream> surplusStreams(long nowNs) {
+        Set<Bytes> surplus = neighbours.takeSurplus(nowNs);
+        return replica.sessions().stream()
+                .filter(session -> session.isCalling()
+                        && surplus.contains(session.device())
+                        && session.confirmedMark() >= replica.mark())
+                .map(streams::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Also closes the connections to that device if nothing else uses them, because their keep-alives are most of the idle traffic. */
+    private void hangUp(Stream stream) {
+        List<Connection> connections = driver.peer().connections().stream()
+                .filter(connection ->
+                        connection.remote().equals(stream.connection().remote()))
+                .toList();
+        if (connections.stream().mapToInt(Connection::streamCount).sum() <= 1) {
+            connections.forEach(connection -> InternalConnection.of(connection).retire());
+        }
+        stream.reset();
     }
 
     /** Opens a stream to a device, and names the space. */

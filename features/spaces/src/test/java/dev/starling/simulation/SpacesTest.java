@@ -136,6 +136,24 @@ class SpacesTest {
         Baseline.closeBusy(world);
     }
 
+    @Test
+    void an_inviter_does_not_stay_connected_to_all_its_guests_and_changes_still_reach_everyone() {
+        List<Machine> guests = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            guests.add(new Machine("guest" + i));
+            admit(guests.getLast(), "Guest " + i, Role.WRITER);
+        }
+
+        world.run(ofMinutes(20));
+
+        assertThat(family.connected()).hasSizeBetween(2, 10);
+        assertThat(guests.stream().filter(guest -> guest.space().connected().contains(ann.id())))
+                .hasSameSizeAs(family.connected());
+        family.document("list").edit(document -> document.text("text").insert(0, "milk"));
+        world.run(TIMEOUT);
+        assertThat(guests).allMatch(guest -> guest.space().documents().contains("list"));
+    }
+
     private Space admit(Machine guest, String name, Role role) {
         return guest.join(family.invite(name, role).link());
     }

@@ -14,6 +14,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,12 @@ public final class Neighbours {
     /** The pause grows faster with each such number of members, because a device that is alone calls them all. */
     private static final int MEMBERS_PER_DOUBLING = 32;
 
+    /** A session lasts this long after its device has ceased to be wanted, so that a brief change costs no new connection. */
+    private static final long SURPLUS_NS = 300 * Nanos.SECOND;
+
     private static final class Attempts {
         boolean isKeeper;
+        long surplusNs = Env.NEVER;
         int failures;
         long nextNs;
     }
@@ -46,6 +52,7 @@ public final class Neighbours {
     private final Map<Bytes, Attempts> attempts = new HashMap<>();
     private final Set<Bytes> calling = new HashSet<>();
     private long deadlineNs = Env.NEVER;
+    private long surplusNs = Env.NEVER;
     private int members;
 
     /** The arguments of the last call of {@link #due}, unless something else has changed since. */
@@ -88,6 +95,8 @@ public final class Neighbours {
         walk(ring, own, ring.size() < SMALL_SPACE ? ring.size() : SUCCESSORS, linked, wanted);
         walk(ring, shortcut, 1, linked, wanted);
 
+        noteSurplus(linked, wanted, nowNs);
+
         List<Bytes> due = new ArrayList<>();
         deadlineNs = Env.NEVER;
         for (Bytes device : wanted) {
@@ -105,6 +114,36 @@ public final class Neighbours {
         return due;
     }
 
+    private void noteSurplus(Set<Bytes> linked, Set<Bytes> wanted, long nowNs) {
+        linked.forEach(device -> attempts.computeIfAbsent(device, any -> new Attempts()));
+        surplusNs = Env.NEVER;
+        attempts.forEach((device, state) -> {
+            state.surplusNs = linked.contains(device) && !wanted.contains(device)
+                    ? Math.min(state.surplusNs, nowNs + SURPLUS_NS)
+                    : Env.NEVER;
+            surplusNs = Math.min(surplusNs, state.surplusNs);
+        });
+    }
+
+    /**
+     * Returns the linked devices that {@link #due} has not wanted for some minutes. The caller ends the sessions that it has begun with them.
+     * Otherwise an inviter would stay connected to all its guests.
+     */
+    public SortedSet<Bytes> takeSurplus(long nowNs) {
+        SortedSet<Bytes> surplus = new TreeSet<>();
+        if (nowNs >= surplusNs) {
+            surplusNs = Env.NEVER;
+            attempts.forEach((device, state) -> {
+                if (nowNs >= state.surplusNs) {
+                    surplus.add(device);
+                    state.surplusNs = nowNs + SURPLUS_NS;
+                }
+                surplusNs = Math.min(surplusNs, state.surplusNs);
+            });
+        }
+        return surplus;
+    }
+
     /** Wants the devices from a place on the ring onwards, until enough of them are linked or have not failed yet. */
     private void walk(List<Bytes> ring, Bytes place, int count, Set<Bytes> linked, Set<Bytes> wanted) {
         int first = (int)
@@ -120,9 +159,9 @@ public final class Neighbours {
         }
     }
 
-    /** Returns when {@link #due} has another result even if nothing else changes. */
+    /** Returns when {@link #due} or {@link #takeSurplus} has another result even if nothing else changes. */
     public long deadlineNs() {
-        return deadlineNs;
+        return Math.min(deadlineNs, surplusNs);
     }
 
     /** @param synced whether the session has got as far as exchanging everything */

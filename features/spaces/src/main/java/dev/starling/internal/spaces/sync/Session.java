@@ -103,6 +103,11 @@ public final class Session {
         return device;
     }
 
+    /** Returns whether this side has begun the session. */
+    public boolean isCalling() {
+        return calling;
+    }
+
     /** Returns whether both sides take each other for members. */
     public boolean isEstablished() {
         return admitted && !ended && !leaving;
