@@ -76,10 +76,12 @@ public final class FrameEncoder {
 
     /** Returns the head of a server's frame; {@code last} marks the last fragment of a message. */
     public static byte[] head(int opcode, int length, boolean last) {
-        ByteBuffer head = ByteBuffer.allocate(headroom(false)).put((byte) (last ? FINAL | opcode : opcode));
+        byte first = (byte) (last ? FINAL | opcode : opcode);
         if (length < LENGTH_16) {
-            head.put((byte) length);
-        } else if (length <= 0xffff) {
+            return new byte[] {first, (byte) length};
+        }
+        ByteBuffer head = ByteBuffer.allocate(headroom(false)).put(first);
+        if (length <= 0xffff) {
             head.put((byte) LENGTH_16).putShort((short) length);
         } else {
             head.put((byte) LENGTH_64).putLong(length);

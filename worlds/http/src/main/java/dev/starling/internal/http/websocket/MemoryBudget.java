@@ -5,6 +5,7 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory that a server's WebSocket connections use for queued and partly received messages. There is a limit
@@ -18,10 +19,10 @@ public final class MemoryBudget {
     private final int eachMax;
     private final long allMax;
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
-    /** The reference count of each shared message. Its monitor also guards the total. */
+    /** The reference count of each shared message, guarded by its own monitor. */
     private final IdentityHashMap<byte[], Integer> shared = new IdentityHashMap<>();
 
-    private long all;
+    private final AtomicLong all = new AtomicLong();
 
     /**
      * Creates a budget.
@@ -39,9 +40,7 @@ public final class MemoryBudget {
 
     /** Returns the bytes in use. */
     public long bytes() {
-        synchronized (shared) {
-            return all;
-        }
+        return all.get();
     }
 
     void add(WebSocketConnection connection) {
@@ -53,30 +52,37 @@ public final class MemoryBudget {
     }
 
     void hold(byte[] message) {
-        synchronized (shared) {
-            if (message.length < LONG_BYTES || shared.merge(message, 1, Integer::sum) == 1) {
-                all += message.length;
-            }
+        if (message.length < LONG_BYTES || addReferences(message, 1) == 1) {
+            hold(message.length);
         }
     }
 
     void release(byte[] message) {
+        if (message.length < LONG_BYTES || addReferences(message, -1) == 0) {
+            hold(-message.length);
+        }
+    }
+
+    private int addReferences(byte[] message, int more) {
         synchronized (shared) {
-            if (message.length < LONG_BYTES || shared.merge(message, -1, (a, b) -> a + b == 0 ? null : a + b) == null) {
-                all -= message.length;
-            }
+            Integer count = shared.merge(message, more, (a, b) -> a + b == 0 ? null : a + b);
+            return count == null ? 0 : count;
         }
     }
 
     /** Adjusts the total by unshared bytes, such as those of a partly received message. */
     void hold(int bytes) {
-        synchronized (shared) {
-            all += bytes;
-        }
+        all.addAndGet(bytes);
     }
 
     /** Drops connections until the total is within the limit. The caller must not hold a connection's lock. */
-    synchronized void enforce() {
+    void enforce() {
+        if (bytes() > allMax) {
+            dropLargest();
+        }
+    }
+
+    private synchronized void dropLargest() {
         // A dropped connection holds its memory for a moment longer, so it is not counted.
         while (bytes()
                         - connections.stream()

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,9 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class WebSocketConnection implements AutoCloseable {
     private static final int READ_BYTES = 16 << 10;
     private static final int WRITE_BYTES = 64 << 10;
+    private static final int SHORT_WRITE_BYTES = 256;
     private static final int FRAGMENT_BYTES = 32 << 10;
     /** The memory that a queued frame needs in addition to its payload. */
     private static final int FRAME_BYTES = 48;
+
+    private static final byte[] NOTHING = {};
 
     private static final int TRY_AGAIN_LATER = 1013;
     /** The time that the peer has to answer a Close frame. */
@@ -125,47 +129,38 @@ public final class WebSocketConnection implements AutoCloseable {
 
     /** Reads messages until the connection ends. After {@code idleMs} without input it sends a ping, and after twice that it gives up. */
     public void read(Listener listener, int idleMs) throws IOException {
-        socket.setSoTimeout(idleMs);
+        socket.setSoTimeout(0);
         Assembler assembler = new Assembler(listener);
         FrameDecoder frames = new FrameDecoder(masks == null, true, assembler);
         InputStream in = socket.getInputStream();
         byte[] bytes = new byte[READ_BYTES];
-        boolean pinged = false;
-        try {
+        try (SilenceWatch silence = new SilenceWatch(
+                Duration.ofMillis(idleMs), () -> put(new Frame(FrameEncoder.PING, NOTHING)), this::abort)) {
             while (!assembler.over) {
-                int count;
-                try {
-                    count = in.read(bytes);
-                } catch (SocketTimeoutException idle) {
-                    if (pinged || isDropped()) {
-                        listener.timedOut();
-                        return;
-                    }
-                    pinged = true;
-                    put(new Frame(FrameEncoder.PING, new byte[0]));
-                    continue;
-                }
+                int count = silence.read(in, bytes);
                 if (count < 0) {
                     return;
                 }
-                pinged = false;
                 ByteBuffer piece = ByteBuffer.wrap(bytes, 0, count);
                 while (piece.hasRemaining()) {
                     frames.read(piece);
                 }
             }
+        } catch (SocketTimeoutException silent) {
+            listener.timedOut();
         } catch (FrameException invalid) {
             listener.refused(invalid.closeCode, invalid.reason);
             dismiss(invalid.closeCode, invalid.reason);
         } finally {
-            holdInbound(-assembler.message.size());
+            holdInbound(-assembler.size);
         }
     }
 
     /** Assembles messages from the pieces of their frames. */
     private final class Assembler implements FrameDecoder.Sink {
         private final Listener listener;
-        private ByteArrayOutputStream message = new ByteArrayOutputStream();
+        private byte[] message = NOTHING;
+        private int size;
         private boolean over;
 
         Assembler(Listener listener) {
@@ -174,11 +169,16 @@ public final class WebSocketConnection implements AutoCloseable {
 
         @Override
         public void data(ByteBuffer piece) {
-            if (!over && message.size() + piece.remaining() > messageBytesMax) {
+            int length = piece.remaining();
+            if (!over && size + length > messageBytesMax) {
                 fail(FrameException.TOO_BIG, "a message has at most " + messageBytesMax + " bytes here");
             } else if (!over) {
-                holdInbound(piece.remaining());
-                message.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining());
+                holdInbound(length);
+                if (size + length > message.length) {
+                    message = Arrays.copyOf(message, Math.max(size + length, Math.min(messageBytesMax, 2 * size)));
+                }
+                piece.get(message, size, length);
+                size += length;
             }
         }
 
@@ -187,10 +187,11 @@ public final class WebSocketConnection implements AutoCloseable {
             if (over) {
                 return;
             }
-            byte[] whole = message.toByteArray();
+            byte[] whole = size == message.length ? message : Arrays.copyOf(message, size);
             holdInbound(-whole.length);
             // A reused buffer would stay as large as the longest message, and no limit would count it.
-            message = new ByteArrayOutputStream();
+            message = NOTHING;
+            size = 0;
             if (text) {
                 try {
                     listener.text(FrameDecoder.text(ByteBuffer.wrap(whole)));
@@ -240,6 +241,7 @@ public final class WebSocketConnection implements AutoCloseable {
     }
 
     private void put(Frame frame) {
+        boolean tooSlow;
         synchronized (lock) {
             if (closing || closed) {
                 return;
@@ -247,9 +249,10 @@ public final class WebSocketConnection implements AutoCloseable {
             waiting.add(frame);
             hold(frame);
             closing = frame.opcode == FrameEncoder.CLOSE;
+            tooSlow = held > budget.eachMax();
         }
         wakeWriter();
-        if (held() > budget.eachMax()) {
+        if (tooSlow) {
             dropAsTooSlow();
         }
         budget.enforce();
@@ -386,13 +389,13 @@ public final class WebSocketConnection implements AutoCloseable {
      * behind all buffered data, whereas these are answered as fast as the peer reads.
      */
     private void write(List<Frame> frames, OutputStream out) throws IOException {
-        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        ByteArrayOutputStream buffer = new ByteArrayOutputStream(SHORT_WRITE_BYTES);
         for (Frame frame : frames) {
             int at = 0;
             do {
                 if (bytesSincePing >= FRAGMENT_BYTES && frame.opcode != FrameEncoder.CLOSE) {
                     bytesSincePing = 0;
-                    append(buffer, FrameEncoder.PING, true, new byte[0], 0, 0);
+                    append(buffer, FrameEncoder.PING, true, NOTHING, 0, 0);
                     buffer.writeTo(out);
                     buffer.reset();
                 }
