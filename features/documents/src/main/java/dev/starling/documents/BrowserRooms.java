@@ -13,6 +13,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public final class BrowserRooms implements AutoCloseable {
     private static final int TRY_LATER = 1013;
     private static final long IDLE_CHECK_NS = 10_000_000_000L;
 
-    /** The browsers that may wait for new rooms. The last one waits for some seconds, and further ones are asked to try again. */
+    /** The new rooms that may wait for their turn. The last one waits for some seconds, and the browsers of further ones are asked to try again. */
     private static final int WAITING_MAX = 32;
 
     private record Key(String room, String password) {}
@@ -82,6 +83,9 @@ public final class BrowserRooms implements AutoCloseable {
     private final Object lock = new Object();
 
     private final Map<Key, OpenRoom> rooms = new LinkedHashMap<>();
+    /** The rooms that are being opened or wait for that, with the number of callers for each. */
+    private final Map<Key, Integer> awaited = new HashMap<>();
+
     private final List<String> listening = new ArrayList<>();
     private @Nullable List<String> publicUrls;
     private long nowNs;
@@ -275,7 +279,7 @@ public final class BrowserRooms implements AutoCloseable {
         if (present != null) {
             return present;
         }
-        if (browser != null && openingLock.getQueueLength() >= WAITING_MAX) {
+        if (!enqueue(key, /* limited= */ browser != null)) {
             ProblemReporter.reached(host, RoomLimits.waiting(WAITING_MAX));
             refuse(browser, TRY_LATER, "this peer is opening many rooms", RoomRefusal.TOO_MANY);
             return null;
@@ -286,6 +290,20 @@ public final class BrowserRooms implements AutoCloseable {
             return present != null ? present : openAndJoin(key, browser);
         } finally {
             openingLock.unlock();
+            synchronized (lock) {
+                awaited.computeIfPresent(key, (same, callers) -> callers == 1 ? null : callers - 1);
+            }
+        }
+    }
+
+    /** Returns whether the caller may wait for a room. Further browsers of the same room add no work. */
+    private boolean enqueue(Key key, boolean limited) {
+        synchronized (lock) {
+            if (limited && awaited.size() > WAITING_MAX && !awaited.containsKey(key)) {
+                return false;
+            }
+            awaited.merge(key, 1, Integer::sum);
+            return true;
         }
     }
 

@@ -74,11 +74,11 @@ final class RoomLimits {
                 "browsers and other peers may still have copies; use a state folder to keep rooms");
     }
 
-    static Limit waiting(int browsersMax) {
+    static Limit waiting(int roomsMax) {
         return new Limit(
                 "room-openings",
                 "refused a browser",
-                browsersMax + " browsers that wait for new rooms",
+                roomsMax + " new rooms that wait to be opened",
                 "the browser tries again; open fewer rooms at once");
     }
 

@@ -162,7 +162,9 @@ public final class RoomServer implements AutoCloseable {
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
     private final MemoryBudget backlog;
-    /** Rooms open one at a time, and few browsers may wait for that, so the threads stay few. Each ends after a second without work. */
+    /** The latest entry that has not finished, by room and password. */
+    private final Map<List<String>, CompletableFuture<BrowserSession>> entries = new ConcurrentHashMap<>();
+    /** Few rooms may wait to be opened, and each takes one thread, so the threads stay few. Each ends after a second without work. */
     private final Executor entering = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
@@ -427,11 +429,23 @@ public final class RoomServer implements AutoCloseable {
 
     /**
      * Enters a room on a platform thread. Deriving a room's key takes 100 ms, which would block a virtual thread's
-     * carrier.
+     * carrier. The browsers of one room enter one after the other.
      */
     private BrowserSession enter(String room, String password, Browser browser) {
-        return CompletableFuture.supplyAsync(() -> rooms.joinRoom(room, password, browser), entering)
-                .join();
+        List<String> key = List.of(room, password);
+        CompletableFuture<BrowserSession> entry = new CompletableFuture<>();
+        CompletableFuture<BrowserSession> earlier = entries.put(key, entry);
+        try {
+            if (earlier != null) {
+                var unused = earlier.handle((session, failure) -> true).join();
+            }
+            return entry.completeAsync(() -> rooms.joinRoom(room, password, browser), entering)
+                    .join();
+        } finally {
+            // If no thread could be started, the next browser must not wait.
+            entry.cancel(false);
+            entries.remove(key, entry);
+        }
     }
 
     /** Throttles a client that exceeds the message rate. TCP backpressure holds back the rest. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.core.Bytes;
 import dev.starling.document.Document;
+import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.BrowserRoomsOptions;
 import dev.starling.documents.Documents;
@@ -26,13 +28,17 @@ import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +137,52 @@ class RoomServerTest {
             document.edit(open -> open.text("t").insert(5, "!"));
             assertThat(client.messages.poll(30, TimeUnit.SECONDS)).startsWith(0, 2);
         }
+    }
+
+    /** Lets browsers wait while the first of their rooms opens, and returns the reasons with which some are refused. */
+    private List<String> refusalsOfWaiting(List<String> names) throws InterruptedException {
+        CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+        OpenDocument document = Documents.on(peer).openPublic("all");
+        List<String> reasons = new CopyOnWriteArrayList<>();
+        Browser browser = new Browser() {
+            @Override
+            public void send(Bytes message) {}
+
+            @Override
+            public void send(String text) {}
+
+            @Override
+            public void disconnect(int code, String why) {
+                reasons.add(why);
+            }
+        };
+        try (BrowserRooms rooms = BrowserRooms.on(
+                peer,
+                options -> options.secretResolver(
+                        (room, password) -> Optional.of(document).filter(any -> proceed.join())))) {
+            List<Thread> threads = names.stream()
+                    .map(name -> Thread.ofPlatform().start(() -> rooms.joinRoom(name, "", browser)))
+                    .toList();
+            Eventually.holds(() -> threads.stream()
+                    .allMatch(thread -> !thread.isAlive() || thread.getState() == Thread.State.WAITING));
+            proceed.complete(true);
+            for (Thread thread : threads) {
+                thread.join();
+            }
+            return List.copyOf(reasons);
+        }
+    }
+
+    @Test
+    void any_number_of_browsers_may_wait_for_one_new_room() throws InterruptedException {
+        assertThat(refusalsOfWaiting(Collections.nCopies(50, "one"))).isEmpty();
+    }
+
+    @Test
+    void only_32_new_rooms_may_wait_behind_the_one_that_opens() throws InterruptedException {
+        assertThat(refusalsOfWaiting(
+                        IntStream.range(0, 35).mapToObj(i -> "room " + i).toList()))
+                .containsExactly("this peer is opening many rooms", "this peer is opening many rooms");
     }
 
     @Test
