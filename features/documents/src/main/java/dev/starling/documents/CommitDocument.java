@@ -186,7 +186,9 @@ final class CommitDocument extends OpenDocument implements CommitDocuments.Contr
             account(document.memoryBytes());
             if (!(origin instanceof AuthoredUpdates.Update)) {
                 browsers.writerFor(origin).orElse(log::commit).accept(CRDT.merge(parts));
-                changes.put(origin != null);
+                if (hasObservers()) {
+                    changes.put(origin != null);
+                }
             }
             if (presence != null) {
                 presence.scheduleTick();

@@ -5,6 +5,7 @@ import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.MalformedUpdate;
+import dev.starling.internal.documents.sync.UpdateJoiner;
 import dev.starling.internal.host.store.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Each update is written once. Whenever the journal has grown by half, and at the first edit of each run, the document is
  * measured, and a snapshot replaces the journal if it is at most half as large. Both the bytes written and the CPU time are
  * therefore linear in the edits, and the journal is at most three times as large as the document was at the last check.
+ *
+ * <p>Each update goes to the journal at once. Short ones are joined while they wait there for an earlier write.
  */
 final class DocumentStore {
     private static final long FIRST_CHECK_BYTES = 64 << 10;
@@ -29,6 +32,9 @@ final class DocumentStore {
 
     /** A snapshot up to this size is always written at close, which also removes deleted content from the disk. */
     private static final int SMALL_SNAPSHOT_BYTES = 1 << 20;
+
+    /** Updates are joined up to about this size, so that a damaged entry still loses little. */
+    private static final int JOINED_BYTES = 1 << 10;
 
     private static final long MEASURED_FROM_BYTES = 4 << 20;
     private static final byte[] EMPTY_VECTOR = {0};
@@ -45,6 +51,10 @@ final class DocumentStore {
 
     private long storedBytes;
     private long nextCheckBytes = FIRST_CHECK_BYTES;
+    /** The number of short updates at the end of the journal that have not been joined. */
+    private int unjoined;
+
+    private long unjoinedBytes;
     private boolean changed;
     private boolean damaged;
     /** Whether the journal lacks an update, so that only a snapshot can complete it. */
@@ -172,6 +182,10 @@ final class DocumentStore {
 
     /** Stores the parts of one transaction. */
     void append(List<byte[]> parts) {
+        append(parts, parts.size() == 1 && parts.getFirst().length < JOINED_BYTES);
+    }
+
+    private void append(List<byte[]> parts, boolean joinable) {
         changed = true;
         version.incrementAndGet();
         // Other listeners get the same array as an undivided update.
@@ -184,6 +198,11 @@ final class DocumentStore {
             incomplete = true;
         } else if (!incomplete && journals.reserve(name, storedBytes + size) && journal.append(entries)) {
             storedBytes += size;
+            if (joinable) {
+                joinIfDue(parts.getFirst().length);
+            } else {
+                endJoining();
+            }
             if (storedBytes >= nextCheckBytes) {
                 compact(0);
             }
@@ -199,7 +218,24 @@ final class DocumentStore {
 
     /** Stores an update that the document holds back. */
     void appendHeld(byte[] update) {
-        append(List.of(Bytes.concat(HELD, Bytes.wrap(update)).backingArray()));
+        append(List.of(Bytes.concat(HELD, Bytes.wrap(update)).backingArray()), /* joinable= */ false);
+    }
+
+    private void joinIfDue(int appendedBytes) {
+        unjoined++;
+        unjoinedBytes += appendedBytes;
+        if (unjoinedBytes >= JOINED_BYTES) {
+            storedBytes -= journal.joinLast(
+                    unjoined,
+                    updates -> Bytes.wrap(UpdateJoiner.join(
+                            updates.stream().map(Bytes::backingArray).toList())));
+            endJoining();
+        }
+    }
+
+    private void endJoining() {
+        unjoined = 0;
+        unjoinedBytes = 0;
     }
 
     private boolean hasRoomInQueue(long size) {
@@ -285,6 +321,7 @@ final class DocumentStore {
         behind = false;
         if (journals.reserve(name, size)) {
             journal.replace(snapshot);
+            endJoining();
             storedBytes = size;
             largestQueuedBytes = size;
             scheduleCheck();

@@ -6,6 +6,7 @@ import dev.starling.internal.host.store.Journal;
 import dev.starling.internal.host.store.LateLoad;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The journal of a document. Format 1 stored a snapshot as the protocol store's blob, and later updates as its records. They are read
@@ -59,6 +60,11 @@ final class MigratingJournal implements Journal {
     @Override
     public boolean append(List<Bytes> entries) {
         return journal.append(entries);
+    }
+
+    @Override
+    public long joinLast(int count, Function<List<Bytes>, Bytes> join) {
+        return journal.joinLast(count, join);
     }
 
     @Override

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shared document that is open on a peer, either by its name and secret or in a space. Edits are sent at once to all peers that share it,
- * and a peer fetches missed edits from any neighbour. This class is thread-safe. Methods without a timeout block only on the document's
+ * A shared document that is open on a peer, either by its name and secret or in a space. An edit is sent at once to all peers that share it,
+ * unless an earlier one is still being sent; those that wait are then sent together. A peer fetches missed edits from any neighbour. This class is thread-safe. Methods without a timeout block only on the document's
  * lock.
  */
 public abstract class OpenDocument implements AutoCloseable {
@@ -66,6 +66,10 @@ public abstract class OpenDocument implements AutoCloseable {
     public void onChange(Consumer<? super Boolean> observer) {
         Objects.requireNonNull(observer, "observer");
         observers.add(observer);
+    }
+
+    boolean hasObservers() {
+        return !observers.isEmpty();
     }
 
     void notifyObservers(boolean remote) {

@@ -54,6 +54,7 @@ public final class Presence {
 
     private final Inbox<RoomInput> soon;
     private final LinkLoop.Timer resting;
+    private final LinkLoop.Timer holding;
     private final Inbox<Boolean> changes;
     private final List<Runnable> observers = new CopyOnWriteArrayList<>();
     private final Map<Long, Browser> browsers = new HashMap<>();
@@ -94,6 +95,7 @@ public final class Presence {
         env = new GuardedEnv<>(() -> nowNs, random, this::perform);
         soon = host.inbox("room " + name, this::handle, input -> 0, ended -> {});
         resting = host.eventLoop().timer(() -> soon.put(new RoomInput.Rested()));
+        holding = host.eventLoop().timer(() -> soon.put(new RoomInput.StatesDue()));
         changes = host.inbox(
                 "presence in " + name, change -> Callbacks.forEach(observers, Runnable::run), change -> 0, ended -> {});
         scheduleTick();
@@ -222,6 +224,11 @@ public final class Presence {
         }
     }
 
+    /** Makes the room introduce itself again, because no peer has heard its messages. */
+    void scheduleFirstReport() {
+        soon.put(new RoomInput.Unheard());
+    }
+
     /** Advances the clock. It runs on the host's event loop, under the lock. */
     void tick(long now) {
         nowNs = now;
@@ -258,6 +265,8 @@ public final class Presence {
             case RoomOutput.SendEphemeral(PeerId neighbour, Bytes updates) -> sendEphemeral.accept(neighbour, updates);
             case RoomOutput.Rest rest ->
                 host.eventLoop().execute(() -> resting.at(host.eventLoop().nowNs() + BATCH_NS));
+            case RoomOutput.HoldStates(long delayNs) ->
+                host.eventLoop().execute(() -> holding.at(host.eventLoop().nowNs() + delayNs));
             case RoomOutput.Changed changed -> changes.put(true);
             case RoomOutput.Refused refused -> {
                 RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);

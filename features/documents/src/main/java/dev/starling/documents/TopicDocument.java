@@ -46,9 +46,6 @@ final class TopicDocument extends OpenDocument {
     /** The timeout for an exchange that makes no progress. */
     static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** A longer update is only announced in the topic, and its receivers fetch it. */
-    private static final int MESSAGE_BYTES_MAX = 48 << 10;
-
     /** The limit of a group message, and so of an update that is worth joining from its parts. */
     private static final int JOINED_BYTES_MAX = 1 << 20;
 
@@ -74,6 +71,8 @@ final class TopicDocument extends OpenDocument {
     private final Subscription messages;
     private final NeighbourSync sync;
     private final EditBacklog backlog;
+    private final TopicOutbox outbox;
+    private final NeighbourWait neighbourWait;
     private final Inbox<Boolean> changes;
     private final Ticker ticker;
     private final Runnable tick = this::tick;
@@ -100,8 +99,8 @@ final class TopicDocument extends OpenDocument {
 
     /** This document's share of {@link SharedResources#documentsBytes}. */
     private long accountedBytes;
-    /** Whether the topic has missed an update, which the neighbours must then fetch. */
-    private boolean announcementDue;
+    /** Whether a presence message was left out for lack of a neighbour. */
+    private boolean presenceUnheard;
 
     private long gapFromNs = Env.NEVER;
     private boolean wasWriting;
@@ -158,6 +157,8 @@ final class TopicDocument extends OpenDocument {
                 this::storeForLater,
                 host.store().isPresent(),
                 () -> !groups.isEmpty());
+        neighbourWait = new NeighbourWait(host, topic, this::onWaitEnded);
+        outbox = new TopicOutbox(this::publishUpdate, this::hasNeighbour, neighbourWait::start, backlog::onSent);
         InternalHost.of(host).linger().remove(topic);
         InternalHost.of(host).linger().add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
@@ -323,18 +324,7 @@ final class TopicDocument extends OpenDocument {
             Presence present = presence;
             if (present == null) {
                 present = new Presence(
-                        document,
-                        config,
-                        lock,
-                        host,
-                        keys.name(),
-                        random,
-                        (payload, left) -> {
-                            if (!publish(PRESENCE, payload.backingArray(), sent -> left.run())) {
-                                left.run();
-                            }
-                        },
-                        ephemeral::send);
+                        document, config, lock, host, keys.name(), random, this::publishPresence, ephemeral::send);
                 presence = present;
             }
             return present;
@@ -389,26 +379,21 @@ final class TopicDocument extends OpenDocument {
                     : backlog.add();
             send(parts, edit);
         }
-        changes.put(origin != null);
+        if (hasObservers()) {
+            changes.put(origin != null);
+        }
         if (presence != null) {
             presence.scheduleTick();
         }
     }
 
-    /** An update that the topic cannot take is replaced by an announcement, so a fast writer needs no queue. */
     private void send(List<byte[]> parts, long edit) {
         boolean joinable = parts.size() == 1
                 || parts.stream().mapToLong(part -> part.length).sum() <= JOINED_BYTES_MAX;
         byte[] update = joinable ? CRDT.merge(parts) : null;
-        announcementDue |= update == null
-                || update.length >= MESSAGE_BYTES_MAX
-                || announcementDue
-                || !publish(UPDATE, update, sent -> {
-                    if (sent) {
-                        backlog.onSent(edit, edit);
-                    }
-                });
-        announceIfDue();
+        if (!stopped) {
+            outbox.add(update, edit);
+        }
         if (update != null) {
             groups.forEach(group -> group.changed(update, edit));
         } else if (!groups.isEmpty()) {
@@ -416,15 +401,38 @@ final class TopicDocument extends OpenDocument {
         }
     }
 
-    private void announceIfDue() {
-        announcementDue = announcementDue && !publish(ANNOUNCEMENT, new byte[0], sent -> {});
+    private boolean publishUpdate(byte @Nullable [] update, Consumer<Boolean> left) {
+        return update == null ? publish(ANNOUNCEMENT, new byte[0], left) : publish(UPDATE, update, left);
     }
 
-    /** Returns false if the topic has no room for the message. */
-    private boolean publish(byte kind, byte[] content, Consumer<Boolean> left) {
-        if (stopped) {
-            return true;
+    /** The caller holds the lock. */
+    private void publishPresence(Bytes payload, Runnable left) {
+        if (!hasNeighbour()) {
+            presenceUnheard = true;
+            neighbourWait.start();
+        } else if (!stopped && publish(PRESENCE, payload.backingArray(), sent -> left.run())) {
+            return;
         }
+        left.run();
+    }
+
+    private void onWaitEnded(boolean found) {
+        outbox.onWaitEnded(found);
+        synchronized (lock) {
+            repeatUnheardPresence();
+        }
+    }
+
+    /** The caller holds the lock. */
+    private void repeatUnheardPresence() {
+        if (presenceUnheard && presence != null && !stopped && hasNeighbour()) {
+            presenceUnheard = false;
+            presence.scheduleFirstReport();
+        }
+    }
+
+    /** Returns false if the topic has no room for the message. It needs no lock. */
+    private boolean publish(byte kind, byte[] content, Consumer<Boolean> left) {
         byte[] message =
                 ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
         Optional<Pending<Sent>> result = topic.tryPublish(keys.encrypt(message, random));
@@ -509,7 +517,8 @@ final class TopicDocument extends OpenDocument {
                 store.restore();
                 watchWrites(store);
             }
-            announceIfDue();
+            outbox.tick();
+            repeatUnheardPresence();
             groups.forEach(group -> group.tick(now));
             for (History history : histories.values()) {
                 if (history.tick(now)) {
@@ -553,6 +562,11 @@ final class TopicDocument extends OpenDocument {
             gapFromNs = now;
             problems.report(ProblemReporter.Kind.EDITS_MISSING);
         }
+    }
+
+    private boolean hasNeighbour() {
+        return !topic.peers().isEmpty()
+                || Succession.partnerIn(host, topic.name()).isPresent();
     }
 
     private List<PeerId> neighbours() {
@@ -661,6 +675,8 @@ final class TopicDocument extends OpenDocument {
             if (stopped) {
                 return false;
             }
+            neighbourWait.close();
+            outbox.close();
             if (presence != null) {
                 presence.close();
             }

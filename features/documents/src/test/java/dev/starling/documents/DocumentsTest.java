@@ -230,6 +230,53 @@ class DocumentsTest {
         }
     }
 
+    private static long published(Peer peer) {
+        return Gossip.on(peer).counters().getOrDefault("published", 0L);
+    }
+
+    @Test
+    void nothing_is_signed_without_a_neighbour_and_a_burst_needs_two_messages() {
+        Peer first = open();
+        OpenDocument ann = Documents.on(first).open("plan", "secret");
+        ann.presence().setLocalState(Map.of("name", "Ann"));
+        write(ann, "alone");
+        world.run(SOON);
+        assertThat(published(first)).isZero();
+
+        ann.presence().leave();
+        OpenDocument ben = Documents.on(open(first)).open("plan", "secret");
+        assertThat(ben.awaitSynced(SOON)).isTrue();
+        world.run(SOON);
+        long before = published(first);
+        for (int i = 0; i < 5_000; i++) {
+            write(ann, "x");
+        }
+        world.run(Duration.ofMillis(500));
+
+        assertThat(text(ben)).isEqualTo("alone" + "x".repeat(5_000));
+        assertThat(published(first) - before).isEqualTo(2);
+    }
+
+    @Test
+    void an_edit_and_a_state_from_before_the_first_neighbour_reach_it_without_waiting_for_a_tick() {
+        Peer first = open();
+        Peer second = open();
+        OpenDocument ann = Documents.on(first).open("plan", "secret");
+        OpenDocument ben = Documents.on(second).open("plan", "secret");
+        ann.presence().setLocalState(Map.of("name", "Ann"));
+        ben.presence();
+        write(ann, "early");
+        Duration opened = world.elapsed();
+        second.connect(List.of(first.addresses().getFirst()), SOON);
+
+        assertThat(world.runUntil(
+                        () -> text(ben).equals("early")
+                                && ben.presence().states().size() == 1,
+                        SOON))
+                .isTrue();
+        assertThat(world.elapsed().minus(opened)).isLessThan(Duration.ofMillis(900));
+    }
+
     @Test
     void another_secret_is_another_document() {
         Peer first = open();

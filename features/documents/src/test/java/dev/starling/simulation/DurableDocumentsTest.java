@@ -103,6 +103,8 @@ class DurableDocumentsTest {
     }
 
     private void damage(UnaryOperator<byte[]> change) {
+        // The parity file is never synced, so it survives a power cut for certain only after the writeback.
+        world.run(ofMinutes(1));
         host.crash();
         onHost(() -> {
             Path journal = files("journal").getFirst();
@@ -155,6 +157,29 @@ class DurableDocumentsTest {
         reopened.edit(document -> document.apply(backup));
         assertThat(count(reopened)).isEqualTo(1000);
         assertThat(reopened.withLock(Document::hasPendingUpdates)).isFalse();
+    }
+
+    @Test
+    void a_burst_of_keystrokes_is_joined_while_it_waits_for_the_disk_and_survives_a_power_cut() {
+        OpenDocument notes = open(start());
+        for (int i = 0; i < 1_500; i++) {
+            notes.edit(document ->
+                    document.text("text").insert(document.text("text").length(), "x"));
+        }
+        assertThat(onHost(() -> notes.awaitStored(TIMEOUT))).isTrue();
+
+        assertThat(onHost(() -> Files.size(files("journal").getFirst()))).isLessThan(5_000);
+        assertThat(open(start())
+                        .<String>withLock(document -> document.text("text").toString()))
+                .isEqualTo("x".repeat(1_500));
+    }
+
+    @Test
+    void a_drain_without_a_neighbour_reports_no_edit_that_is_stored() {
+        Peer peer = start();
+        addNotes(open(peer), 3);
+
+        assertThat(peer.drain(TIMEOUT).cutOff()).isEmpty();
     }
 
     @Test

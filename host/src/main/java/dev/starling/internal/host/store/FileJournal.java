@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,9 @@ public final class FileJournal implements Journal {
 
     private final List<Frame> queued = new ArrayList<>();
     private long queuedBytes;
+    /** The number of queued frames that a write has begun with. */
+    private int begun;
+
     private boolean verifying;
     /** Whether the queued entries replace the file's instead of following them. */
     private boolean replacing;
@@ -236,10 +240,30 @@ public final class FileJournal implements Journal {
     }
 
     @Override
+    public long joinLast(int count, Function<List<Bytes>, Bytes> join) {
+        lock.lock();
+        try {
+            List<Frame> last = queued.subList(Math.max(begun, queued.size() - count), queued.size());
+            if (last.size() < 2) {
+                return 0;
+            }
+            Frame joined = new Frame(join.apply(last.stream().map(Frame::entry).toList()), /* continued= */ false);
+            long saved = last.stream().mapToLong(Frame::bytes).sum() - joined.bytes();
+            last.clear();
+            queued.add(joined);
+            queuedBytes -= saved;
+            return saved;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
     public void replace(List<Bytes> entries) {
         lock.lock();
         try {
             queued.clear();
+            begun = 0;
             queuedBytes = 0;
             enqueue(entries);
             replacing = !unread;
@@ -294,6 +318,7 @@ public final class FileJournal implements Journal {
             lock.lock();
             try {
                 batch = List.copyOf(queued);
+                begun = batch.size();
                 replace = replacing;
                 replacementsBefore = replacements;
                 verifying = false;
@@ -319,6 +344,7 @@ public final class FileJournal implements Journal {
         try {
             if (replacements == replacementsBefore) {
                 queued.subList(0, written).clear();
+                begun = 0;
                 queuedBytes = queued.stream().mapToLong(Frame::bytes).sum();
                 replacing = false;
             }

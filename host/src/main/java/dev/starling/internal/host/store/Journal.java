@@ -3,6 +3,7 @@ package dev.starling.internal.host.store;
 import dev.starling.core.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A persistent sequence of non-empty entries. Its user calls {@link #read} once, then {@link #append} for each change, and {@link #replace}
@@ -60,6 +61,15 @@ public interface Journal {
     default boolean append(Bytes entry) {
         return append(List.of(entry));
     }
+
+    /**
+     * Replaces the last entries by one, as far as no write has begun with them. A burst thus shrinks while it waits for the disk.
+     *
+     * @param count the most entries to replace; each must have been appended alone
+     * @param join returns one entry with the effect of two or more; it must be brief
+     * @return the bytes that the store saves
+     */
+    long joinLast(int count, Function<List<Bytes>, Bytes> join);
 
     /** Atomically replaces all entries. An empty list deletes the journal's files. */
     void replace(List<Bytes> entries);

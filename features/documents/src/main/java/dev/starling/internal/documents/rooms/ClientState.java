@@ -6,6 +6,7 @@ import dev.starling.internal.documents.wire.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,18 +31,27 @@ record ClientState(long client, long clock, @Nullable String json) {
     /**
      * Decodes an awareness update, and validates its JSON because invalid JSON would break the browsers.
      *
+     * @param known tests whether a state is one that has been validated; each browser echoes all that it receives
      * @throws dev.starling.document.MalformedUpdate if the update is invalid
      */
-    static List<ClientState> read(ByteReader in) {
+    static List<ClientState> read(ByteReader in, Predicate<ClientState> known) {
         List<ClientState> states = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
             long client = in.varUint();
             long clock = in.varUint();
             String json = in.string();
-            Object value = Json.parse(json);
-            // A state that is not an object counts as an empty object.
-            states.add(new ClientState(client, clock, value == null ? null : value instanceof Map ? json : "{}"));
+            ClientState state = new ClientState(client, clock, json);
+            if (!known.test(state)) {
+                Object value = Json.parse(json);
+                // A state that is not an object counts as an empty object.
+                state = new ClientState(client, clock, value == null ? null : value instanceof Map ? json : "{}");
+            }
+            states.add(state);
         }
         return states;
+    }
+
+    static List<ClientState> read(ByteReader in) {
+        return read(in, state -> false);
     }
 }

@@ -204,6 +204,12 @@ final class PresenceTable {
         return presence == null ? null : presence.source;
     }
 
+    /** Returns whether a present client has exactly this JSON. */
+    boolean hasJsonOf(ClientState state) {
+        Presence presence = all.get(state.client());
+        return presence != null && presence.json != null && presence.json.equals(state.json());
+    }
+
     ClientState state(long client) {
         Presence presence = Objects.requireNonNull(all.get(client));
         return new ClientState(client, presence.clock, presence.json);

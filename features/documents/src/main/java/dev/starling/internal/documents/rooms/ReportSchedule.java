@@ -39,6 +39,11 @@ final class ReportSchedule {
         reportNs = Math.min(reportNs, atNs);
     }
 
+    void repeatFirstReport(long nowNs) {
+        first = true;
+        reportAt(nowNs);
+    }
+
     void onReport(long nowNs) {
         if (first) {
             idleFromNs = nowNs + IDLE_AFTER_NS;

@@ -49,8 +49,14 @@ public sealed interface RoomInput {
     /** The delay that {@link RoomOutput.Rest} requested has passed. */
     record Rested() implements RoomInput {}
 
+    /** The delay that {@link RoomOutput.HoldStates} requested has passed. */
+    record StatesDue() implements RoomInput {}
+
     /** A published presence message has been sent. */
     record Published() implements RoomInput {}
+
+    /** This peer has a neighbour now, and had none for an earlier presence message. */
+    record Unheard() implements RoomInput {}
 
     /** The deadline has passed, or no other input is waiting. */
     record Tick() implements RoomInput {}

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * document only within {@link #handle}.
  *
  * <p>Changes are sent at the next {@link RoomInput.Tick}, which is due at once. A driver delivers its other waiting
- * inputs first, so that a busy room sends fewer and longer messages.
+ * inputs first, so that a busy room sends fewer and longer messages. A large room also pauses between two messages with states, because
+ * each browser echoes every one of them. Edits never wait for that.
  */
 public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private static final int SYNC = 0;
@@ -70,6 +71,12 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private static final int URLS_SEEN_MAX = 1_000;
     private static final int PIECE_BYTES = 16 << 10;
 
+    /** A room with fewer browsers sends each state at once. */
+    private static final int PACED_FROM_VISITORS = 10;
+
+    private static final long STATE_PAUSE_NS_PER_VISITOR = 1_000_000;
+    private static final long STATE_PAUSE_NS_MAX = 100_000_000;
+
     private record Edit(byte[] update, @Nullable Object origin) {}
 
     private final LongSupplier ownClient;
@@ -93,6 +100,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private final Set<Long> unpublished = new LinkedHashSet<>();
     private int publishing;
     private boolean batching;
+    private boolean holdingStates;
     /**
      * Whether the browser's update that is being applied may release pending updates of other clients, which that
      * browser also needs.
@@ -203,11 +211,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             }
             case RoomInput.EphemeralReceived(PeerId from, Bytes updates) -> onPeerEphemeral(from, updates, env);
             case RoomInput.Rested rested -> batching = false;
+            case RoomInput.StatesDue due -> holdingStates = false;
             case RoomInput.Published published -> {
                 // Each report resets the count, possibly while a message is still being sent.
                 publishing = Math.max(0, publishing - 1);
                 publishChanges(List.of(), env);
             }
+            case RoomInput.Unheard unheard -> reports.repeatFirstReport(env.nowNs());
             case RoomInput.Tick tick -> tick(env);
             case RoomInput.Closed closed -> {
                 List.copyOf(visitors.keySet())
@@ -222,7 +232,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     @Override
     public long deadlineNs() {
         boolean due = !edits.isEmpty()
-                || presences.hasChanges()
+                || (presences.hasChanges() && !holdingStates)
                 || (presences.hasEphemeralChanges() && !batching)
                 || urlsChanged;
         return due ? Long.MIN_VALUE : Math.min(reports.deadlineNs(), silenceNs);
@@ -366,7 +376,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     /** Handles an awareness update, in which a browser sends its own state and echoes those of others. */
     private void onAwareness(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
-        for (ClientState state : ClientState.read(in)) {
+        for (ClientState state : ClientState.read(in, presences::hasJsonOf)) {
             boolean first = !from.clients.contains(state.client());
             if (state.json() != null && state.json().length() > config.stateBytesMax()) {
                 refuse(RoomRefusal.STATE_TOO_LONG, env);
@@ -567,7 +577,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         // The renewal of an idle peer has just published its only client, and so stands for the report.
         boolean reported = renews && reports.isIdle(now);
         if (reported || reports.isReportDue(now)) {
+            // The driver's queue may have dropped the inputs that end these waits.
             publishing = 0;
+            holdingStates = false;
             presences.expire(now);
             presences.forget(now);
             List<Long> ours = presences.localClients();
@@ -590,13 +602,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             send(visitors.values(), visitor -> visitor != edit.origin, update, env);
         }
         edits.clear();
-        List<Long> changedClients = presences.drainChanged();
+        // An ephemeral update must not overtake its client's first state.
+        boolean sendsEphemeral = presences.hasEphemeralChanges() && !batching;
+        List<Long> changedClients = holdingStates && !sendsEphemeral ? List.of() : presences.drainChanged();
         if (!changedClients.isEmpty()) {
-            // A client also receives its own state, because y-websocket closes a connection on which nothing arrives.
-            send(visitors.values(), any -> true, awarenessMessage(presences.states(changedClients)), env);
-            env.out(new RoomOutput.Changed());
+            sendStates(changedClients, env);
         }
-        if (presences.hasEphemeralChanges() && !batching) {
+        if (sendsEphemeral) {
             sendEphemeral(presences.drainEphemeralChanged(), env);
             batching = true;
             env.out(new RoomOutput.Rest());
@@ -605,6 +617,17 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         if (urlsChanged) {
             urlsChanged = false;
             send(visitors.values(), visitor -> visitor.wantsUrls, urlsMessage(allUrls()), env);
+        }
+    }
+
+    private void sendStates(List<Long> of, Env<? super RoomOutput> env) {
+        // A client also receives its own state, because y-websocket closes a connection on which nothing arrives.
+        send(visitors.values(), any -> true, awarenessMessage(presences.states(of)), env);
+        env.out(new RoomOutput.Changed());
+        if (visitors.size() >= PACED_FROM_VISITORS && !holdingStates) {
+            holdingStates = true;
+            env.out(new RoomOutput.HoldStates(
+                    Math.min(STATE_PAUSE_NS_MAX, visitors.size() * STATE_PAUSE_NS_PER_VISITOR)));
         }
     }
 
@@ -693,12 +716,16 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      */
     private static void send(
             Collection<Visitor> all, Predicate<Visitor> which, Bytes message, Env<? super RoomOutput> env) {
-        Predicate<Visitor> inPieces = visitor -> visitor.acceptsFragments && message.length() > PIECE_BYTES;
-        List<Long> whole = numbers(all, which.and(inPieces.negate()));
+        List<Long> whole = new ArrayList<>(all.size());
+        List<Long> others = new ArrayList<>(0);
+        for (Visitor visitor : all) {
+            if (which.test(visitor)) {
+                (visitor.acceptsFragments && message.length() > PIECE_BYTES ? others : whole).add(visitor.number);
+            }
+        }
         if (!whole.isEmpty()) {
             env.out(new RoomOutput.Send(whole, message));
         }
-        List<Long> others = numbers(all, which.and(inPieces));
         for (int at = 0; !others.isEmpty() && at < message.length(); at += PIECE_BYTES) {
             int end = Math.min(message.length(), at + PIECE_BYTES);
             env.out(new RoomOutput.Send(others, piece(message.slice(at, end), end == message.length())));
@@ -711,10 +738,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      */
     private void sendKeepAlive(Env<? super RoomOutput> env) {
         send(visitors.values(), visitor -> visitor.acceptsFragments, piece(Bytes.EMPTY, false), env);
-    }
-
-    private static List<Long> numbers(Collection<Visitor> all, Predicate<Visitor> which) {
-        return all.stream().filter(which).map(visitor -> visitor.number).toList();
     }
 
     private static Bytes piece(Bytes part, boolean last) {

@@ -30,6 +30,9 @@ public sealed interface RoomOutput {
      */
     record Rest() implements RoomOutput {}
 
+    /** Requests a {@link RoomInput.StatesDue} after a delay. The states that change meanwhile are sent together. */
+    record HoldStates(long delayNs) implements RoomOutput {}
+
     /** Signals that a client has joined, left or changed its state. */
     record Changed() implements RoomOutput {}
 

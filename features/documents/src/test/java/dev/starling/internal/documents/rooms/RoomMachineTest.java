@@ -125,6 +125,27 @@ class RoomMachineTest {
     }
 
     @Test
+    void a_large_room_sends_the_states_of_a_pause_together_and_edits_at_once() {
+        for (int visitor = 1; visitor <= 20; visitor++) {
+            give(new RoomInput.Entered(visitor));
+        }
+        shows(1, 11, 1, "{}");
+        assertThat(sentTo(20)).containsExactly("0106010b01027b7d");
+        assertThat(out).contains(new RoomOutput.HoldStates(20_000_000));
+
+        shows(1, 11, 2, "{}");
+        shows(2, 12, 1, "{}");
+        assertThat(sentTo(20)).isEmpty();
+        Document author = new Document(11);
+        author.text("t").insert(0, "a");
+        writes(1, author.encodeState());
+        assertThat(sentTo(20)).singleElement().asString().startsWith("0002");
+
+        give(new RoomInput.StatesDue());
+        assertThat(sentTo(20)).containsExactly("010b020b02027b7d0c01027b7d");
+    }
+
+    @Test
     void who_brings_what_an_edit_of_another_has_waited_for_gets_that_edit() {
         Document ann = new Document(10);
         Document ben = new Document(20);

@@ -2,6 +2,7 @@ package dev.starling.internal.store.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.store.FileJournal;
@@ -57,6 +58,42 @@ class FileJournalTest {
             journal.write();
         }
         return entries;
+    }
+
+    private static Bytes concat(List<Bytes> entries) {
+        return Bytes.concat(entries.toArray(Bytes[]::new));
+    }
+
+    @Test
+    void only_the_last_entries_that_are_not_written_are_joined() throws IOException {
+        FileJournal journal = open(folder);
+        journal.append(SNAPSHOT);
+        journal.write();
+        journal.append(FIRST);
+        journal.append(SECOND);
+        assertThat(journal.joinLast(3, FileJournalTest::concat)).isEqualTo(Journal.ENTRY_OVERHEAD_BYTES);
+        journal.append(THIRD);
+        journal.append(FIRST);
+        journal.joinLast(2, FileJournalTest::concat);
+        journal.write();
+
+        assertThat(open(folder).entries())
+                .containsExactly(SNAPSHOT, Bytes.concat(FIRST, SECOND), Bytes.concat(THIRD, FIRST));
+    }
+
+    @Test
+    void entries_that_a_write_has_begun_with_are_not_joined() throws IOException {
+        FileJournal journal = open(folder);
+        journal.append(SNAPSHOT);
+        journal.write();
+        journal.append(FIRST);
+        folder.failAfter(0);
+        assertThatThrownBy(journal::write).isInstanceOf(IOException.class);
+        journal.append(SECOND);
+        journal.append(THIRD);
+        journal.joinLast(3, FileJournalTest::concat);
+
+        assertThat(journal.entries()).containsExactly(SNAPSHOT, FIRST, Bytes.concat(SECOND, THIRD));
     }
 
     @Test
