@@ -157,7 +157,7 @@ final class SpaceDocuments {
 
             @Override
             public void commit(byte[] update) {
-                driver.change(() -> feed.append(new Change(name, Bytes.wrap(update))));
+                commitTo(feed, update);
             }
         }
 
@@ -216,7 +216,20 @@ final class SpaceDocuments {
 
         @Override
         public void commit(byte[] update) {
-            driver.change(() -> Objects.requireNonNull(writer).append(new Change(name, Bytes.wrap(update))));
+            commitTo(Objects.requireNonNull(writer), update);
+        }
+
+        /** Only the first of the commits that wait for a signature wakes the space, which then signs and sends all. */
+        private void commitTo(OwnFeeds.Writer feed, byte[] update) {
+            boolean wakes = driver.read(() -> {
+                boolean first = !feed.hasUnsigned();
+                long version = driver.replica.version();
+                feed.appendUpdate(name, update);
+                return first || driver.replica.version() != version;
+            });
+            if (wakes) {
+                driver.change(() -> {});
+            }
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.starling.internal.spaces.content;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.documents.sync.UpdateJoiner;
 import dev.starling.internal.spaces.acts.Grant;
 import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.acts.Roster;
@@ -21,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes this device's commits and signals. Commits are signed only by {@link #flush}, so a burst of them costs one signature. */
+/** Writes this device's commits and signals. Commits are signed only by {@link #flush}, so a burst of them costs one signature. The transactions of a long burst also share commits. */
 public final class OwnFeeds {
     /** The limit for the memory that one transaction adds to a document. Its commit is no larger, apart from its deletions. */
     public static final int TRANSACTION_BYTES_MAX = 4 << 20;
@@ -30,6 +31,11 @@ public final class OwnFeeds {
     static final int SNAPSHOT_OVERHEAD_BYTES = 1_700;
 
     static final int PIN_BYTES = 37;
+
+    /** Transactions are joined only while this many commits wait for their signature, which no person causes by typing. */
+    private static final int SEPARATE_COMMITS = 16;
+
+    private static final int JOINED_BYTES_MAX = 16 << 10;
 
     private static final int PIECE_BYTES = 1 << 20;
     private static final int PIECE_PINS = PIECE_BYTES / PIN_BYTES;
@@ -70,6 +76,31 @@ public final class OwnFeeds {
         public void append(Change change) {
             prepare();
             writers.put(id, this);
+            endBurst();
+            addCommit(change);
+        }
+
+        /** Like {@link #append}, for a valid update, which may share a commit with those around it. */
+        public void appendUpdate(String document, byte[] update) {
+            prepare();
+            if (burst != null && !burst.isContinuedBy(this, document, update)) {
+                endBurst();
+            }
+            if (unsigned.size() < SEPARATE_COMMITS || update.length > JOINED_BYTES_MAX) {
+                append(new Change(document, Bytes.wrap(update)));
+            } else {
+                burst = burst == null ? new Burst(this, document) : burst;
+                burst.updates.add(update);
+                burst.bytes += update.length;
+            }
+        }
+
+        /** Returns whether commits wait for {@link #flush}. */
+        public boolean hasUnsigned() {
+            return !unsigned.isEmpty();
+        }
+
+        private void addCommit(Change change) {
             Bytes prefix = new CommitHeader(
                             seal == null ? Optional.of(key) : Optional.empty(), Reference.pinsIn(change.content()))
                     .encode();
@@ -89,6 +120,7 @@ public final class OwnFeeds {
         public void prepare() {
             Bytes current = mayRead() ? replica.keyForWriting() : key;
             if (!current.equals(key)) {
+                endBurst();
                 key = current;
                 seal = null;
             }
@@ -105,9 +137,30 @@ public final class OwnFeeds {
         }
     }
 
+    /**
+     * Updates that will be one commit. An update of another feed ends them, because a replica applies a commit as a whole, and two that
+     * built on each other would wait forever.
+     */
+    private static final class Burst {
+        final Writer writer;
+        final String document;
+        final List<byte[]> updates = new ArrayList<>();
+        int bytes;
+
+        Burst(Writer writer, String document) {
+            this.writer = writer;
+            this.document = document;
+        }
+
+        boolean isContinuedBy(Writer by, String name, byte[] update) {
+            return by == writer && name.equals(document) && bytes + update.length <= JOINED_BYTES_MAX;
+        }
+    }
+
     private final Replica replica;
     private final Map<Bytes, Writer> writers = new LinkedHashMap<>();
     private @Nullable Writer current;
+    private @Nullable Burst burst;
 
     public OwnFeeds(Replica replica) {
         this.replica = replica;
@@ -176,7 +229,16 @@ public final class OwnFeeds {
 
     /** Passes all commits to the replica. */
     public void flush() {
+        endBurst();
         writers.values().forEach(Writer::sign);
+    }
+
+    private void endBurst() {
+        Burst ended = burst;
+        burst = null;
+        if (ended != null) {
+            ended.writer.addCommit(new Change(ended.document, Bytes.wrap(UpdateJoiner.join(ended.updates))));
+        }
     }
 
     /** Sends a signal if this device may read, and returns false if it is too long. */

@@ -1,5 +1,6 @@
 package dev.starling.internal.spaces.sync;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static dev.starling.spaces.Role.KEEPER;
 import static dev.starling.spaces.Role.READER;
 import static dev.starling.spaces.Role.WRITER;
@@ -13,6 +14,7 @@ import dev.starling.internal.spaces.acts.Body;
 import dev.starling.internal.spaces.acts.Grant;
 import dev.starling.internal.spaces.acts.Position;
 import dev.starling.internal.spaces.content.Change;
+import dev.starling.internal.spaces.content.OwnFeeds;
 import dev.starling.internal.spaces.feeds.Branch;
 import dev.starling.internal.spaces.feeds.Feed;
 import dev.starling.internal.spaces.feeds.FeedHeader;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +49,60 @@ class CommitsTest {
 
     private static Segment forged(Device signer, FeedHeader header) {
         return Segment.signed(signer.identity, header, new Position(0, header.id()), List.of(Bytes.utf8("forged")));
+    }
+
+    /** Types a character at the end of a document, under the client id of a feed. */
+    private static void type(Document document, String title, OwnFeeds.Writer feed) {
+        CRDT.useClient(document, feed.client());
+        byte[] before = document.stateVector();
+        document.text("text").insert(document.text("text").length(), "x");
+        feed.appendUpdate(title, document.encodeDiff(before));
+    }
+
+    @Test
+    void a_few_transactions_are_one_commit_each_and_a_burst_shares_them() {
+        Document document = new Document(0);
+        OwnFeeds.Writer feed = bob.own.current().orElseThrow();
+        IntStream.range(0, 10).forEach(i -> type(document, Device.NOTES, feed));
+        ann.meet(bob);
+        assertThat(feedOf(bob).branches().getFirst().length()).isEqualTo(10);
+
+        IntStream.range(0, 2_000).forEach(i -> type(document, Device.NOTES, feed));
+        ann.meet(bob);
+        assertThat(feedOf(bob).branches().getFirst().length()).isLessThan(40);
+        assertThat(ann.text()).hasSize(2_010);
+    }
+
+    @Test
+    void bursts_of_feeds_that_build_on_each_other_and_of_two_documents_stay_apart() {
+        Document notes = new Document(0);
+        Document other = new Document(0);
+        OwnFeeds.Writer own = bob.own.current().orElseThrow();
+        OwnFeeds.Writer lent = bob.own.newWriter().orElseThrow();
+        for (int i = 0; i < 100; i++) {
+            type(notes, Device.NOTES, i / 2 % 2 == 0 ? own : lent);
+        }
+        for (int i = 0; i < 50; i++) {
+            type(notes, Device.NOTES, own);
+            type(other, "other", own);
+        }
+        ann.meet(bob);
+
+        assertThat(ann.text()).hasSize(150);
+        assertThat(ann.document("other").text("text").length()).isEqualTo(50);
+    }
+
+    @Test
+    void a_removed_member_can_read_no_part_of_a_burst_that_follows_its_removal() {
+        Document document = new Document(0);
+        OwnFeeds.Writer feed = ann.own.current().orElseThrow();
+        IntStream.range(0, 50).forEach(i -> type(document, Device.NOTES, feed));
+        ann.administration.removePerson(ann.personOf(bob));
+        IntStream.range(0, 50).forEach(i -> type(document, Device.NOTES, feed));
+        bob.takeAllOf(ann);
+
+        assertThat(ann.text()).hasSize(100);
+        assertThat(bob.text()).hasSize(50);
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /** One run of a device, whose sessions the test drives directly. */
 final class Device {
-    private static final String NOTES = "notes";
+    static final String NOTES = "notes";
 
     static final long NOW_MS = 1_000_000;
     static final long EXPIRY_MS = 2 * NOW_MS;
