@@ -2,8 +2,10 @@
 import { accessSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 
+/** The works that Starling runs on peers. */
+export const OPEN_WORKS = ['open-stored', 'open-shared', 'space-stored', 'space-shared']
 const WORKS = ['trace', 'bold-word', 'observed', 'live', 'gap', 'shuffled', 'formatted', 'array-random', 'array-append', 'queue', 'map-set',
-  'map-overwrite', 'merge', 'heap']
+  'map-overwrite', 'merge', 'heap', ...OPEN_WORKS]
 const ENGINES = ['starling', 'yjs', 'loro']
 const NUMBERS = { rounds: 3, scale: 1, limit: 5, repeat: 5 }
 
