@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 
 const ROWS = ['newcomer', 'file', 'latency', 'catch-up', 'scale', 'idle']
 const CHOICES = { transport: ['tcp', 'quic'], security: ['noise', 'tls'], only: ['all', 'starling', 'hypercore', 'stream'] }
-const NUMBERS = { changes: 100_000, mebibytes: 1024, missed: 100, heap: 256, devices: 200, documents: 1000, files: 100_000, hours: 24, rounds: 3, 'warm-ups': 2 }
+const NUMBERS = { changes: 100_000, mebibytes: 1024, missed: 100, heap: 256, devices: 200, documents: 1000, files: 100_000, hours: 1, rounds: 3, 'warm-ups': 2 }
 const MINIMUM = { changes: 10, heap: 32, devices: 2, 'warm-ups': 0 }
 
 function choice (what, value, choices) {
