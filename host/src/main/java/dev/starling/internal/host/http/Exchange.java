@@ -106,7 +106,8 @@ public class Exchange {
         return begin(status, headers, length, NO_BODY);
     }
 
-    private BodyOutput begin(int status, List<Head.Header> headers, long length, byte[] first) throws IOException {
+    /** Like {@link #begin(int, List, long)}, but sends the first bytes of a body of known length in one write with the head. */
+    public final BodyOutput begin(int status, List<Head.Header> headers, long length, byte[] first) throws IOException {
         checkNotResponded();
         Framing chosen = responseFraming(status, length);
         isLast = isLast || !requestBody.isComplete();

@@ -116,6 +116,11 @@ public final class HttpExchange extends Exchange implements AutoCloseable {
         return begin(status, fields(headers), bytes);
     }
 
+    /** Like {@link #respond(int, Map, long)}, but the first of those bytes leave with the head, so that the client wakes only once. */
+    public OutputStream respond(int status, Map<String, String> headers, long bytes, byte[] first) throws IOException {
+        return begin(status, fields(headers), bytes, first);
+    }
+
     /**
      * Begins a 200 response of unknown length. Closing the stream marks the body as complete, and the connection ends with it. HTTP/1.0
      * has no chunks, so there the connection ends with a reset unless the stream was closed, even if this process is killed.

@@ -76,9 +76,12 @@ final class ResponseBody extends OutputStream {
     private OutputStream drain() throws IOException {
         if (out == null) {
             labeller.accept(Arrays.copyOf(buffer, Math.min(buffered, ContentTypes.SNIFFED_BYTES_MAX)));
-            out = length == UNKNOWN_LENGTH
-                    ? exchange.respondChunked(headers)
-                    : exchange.respond(status, headers, length);
+            if (length == UNKNOWN_LENGTH) {
+                out = exchange.respondChunked(headers);
+            } else {
+                out = exchange.respond(status, headers, length, Arrays.copyOf(buffer, buffered));
+                buffered = 0;
+            }
             out = overlapped ? new WriteBehind(out) : out;
         }
         if (buffered > 0) {
