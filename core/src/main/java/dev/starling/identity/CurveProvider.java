@@ -5,7 +5,7 @@ import java.security.Provider;
 import java.util.Optional;
 
 /**
- * An optional, process-wide security provider that speeds up X25519 key agreement and Ed25519 verification. Only its
+ * An optional, process-wide security provider that speeds up X25519 key agreement and Ed25519 signatures. Only its
  * successful results are used, and BouncyCastle decides every case that it rejects. Results therefore do not depend on
  * the provider, and simulations remain reproducible (docs/adr/0003). All methods are thread-safe.
  */

@@ -26,6 +26,12 @@ public final class DeferredBouncyCastle {
         ended = true;
     }
 
+    /** Loads BouncyCastle's curves and then uses them. Other threads use the JDK meanwhile, so none waits for the jar's verification. */
+    public static void load() {
+        org.bouncycastle.math.ec.rfc8032.Ed25519.precompute();
+        BouncyCastle.initialize();
+    }
+
     /** Returns whether the caller should avoid loading BouncyCastle. */
     public static boolean isActive() {
         return begun && !ended;

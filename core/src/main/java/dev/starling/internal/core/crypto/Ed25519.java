@@ -4,6 +4,8 @@ import dev.starling.internal.core.crypto.simulation.SimulationScope;
 
 /** Ed25519 signatures (RFC 8032) with raw 32-byte seeds and public keys. All methods are thread-safe. */
 public final class Ed25519 {
+    private static final FrequentSigners FREQUENT = new FrequentSigners();
+
     private Ed25519() {}
 
     /** Returns the 32-byte public key for a 32-byte seed. */
@@ -46,6 +48,11 @@ public final class Ed25519 {
             return fromJdk;
         }
         BouncyCastle.initialize();
+        NativeCurves fast = NativeCurves.forOperation();
+        byte[] fromProvider = fast == null ? null : fast.trySign(seed, message);
+        if (fromProvider != null) {
+            return fromProvider;
+        }
         byte[] signature = new byte[64];
         org.bouncycastle.math.ec.rfc8032.Ed25519.sign(seed, 0, publicKey, 0, message, 0, message.length, signature, 0);
         return signature;
@@ -59,9 +66,17 @@ public final class Ed25519 {
         if (publicKey.length != 32 || signature.length != 64) {
             return false;
         }
-        return SimulationScope.isActive()
-                ? CurveCache.verify(publicKey, message, signature)
-                : checkSignature(publicKey, message, signature);
+        if (SimulationScope.isActive()) {
+            return CurveCache.verify(publicKey, message, signature);
+        }
+        if (FREQUENT.tryVerify(publicKey, message, signature)) {
+            return true;
+        }
+        boolean valid = checkSignature(publicKey, message, signature);
+        if (valid && !DeferredBouncyCastle.isActive()) {
+            FREQUENT.onVerified(publicKey);
+        }
+        return valid;
     }
 
     static boolean checkSignature(byte[] publicKey, byte[] message, byte[] signature) {

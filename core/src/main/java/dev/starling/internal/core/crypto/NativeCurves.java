@@ -48,7 +48,9 @@ public final class NativeCurves {
     public static void use(Provider provider) {
         NativeCurves tried = new NativeCurves(provider);
         byte[] any = new byte[X25519.KEY_BYTES];
-        if (!tried.tryVerify(Ed25519.publicKey(any), any, Ed25519.sign(any, any))
+        byte[] signature = Ed25519.sign(any, any);
+        if (!Arrays.equals(tried.trySign(any, any), signature)
+                || !tried.tryVerify(Ed25519.publicKey(any), any, signature)
                 || !tried.tryAgree(any, X25519.publicKey(any), new byte[X25519.KEY_BYTES])) {
             throw new IllegalArgumentException(
                     provider.getName() + " does not support XDH and Ed25519 with raw keys; use Conscrypt");
@@ -85,6 +87,18 @@ public final class NativeCurves {
             return !org.bouncycastle.util.Arrays.areAllZeroes(shared, 0, shared.length);
         } catch (GeneralSecurityException | RuntimeException refused) {
             return false;
+        }
+    }
+
+    /** Returns the signature, which is the same from every provider, or null if this one cannot sign. */
+    byte @Nullable [] trySign(byte[] seed, byte[] message) {
+        try {
+            Signature signer = Signature.getInstance("Ed25519", provider);
+            signer.initSign(KeyFactory.getInstance("Ed25519", provider).generatePrivate(new RawKeySpec(seed)));
+            signer.update(message);
+            return signer.sign();
+        } catch (GeneralSecurityException | RuntimeException refused) {
+            return null;
         }
     }
 

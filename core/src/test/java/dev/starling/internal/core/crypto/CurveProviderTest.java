@@ -55,6 +55,16 @@ class CurveProviderTest {
     }
 
     @Test
+    void it_makes_the_same_signatures() {
+        NativeCurves fast = conscrypt();
+        for (int length = 0; length < 100; length++) {
+            byte[] seed = drawn(32);
+            byte[] message = drawn(length * length);
+            assertThat(fast.trySign(seed, message)).isEqualTo(Ed25519.sign(seed, message));
+        }
+    }
+
+    @Test
     void the_neutral_point_is_no_key_though_the_equation_holds_for_every_message() {
         byte[] neutral = Arrays.copyOf(new byte[] {1}, 32);
         assertThat(conscrypt().tryVerify(neutral, drawn(10), Arrays.copyOf(neutral, 64)))
