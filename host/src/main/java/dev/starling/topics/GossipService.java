@@ -7,7 +7,9 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.SignedEnvelope;
+import dev.starling.internal.core.crypto.DeferredBouncyCastle;
 import dev.starling.internal.host.driver.MachineDriver;
+import dev.starling.internal.host.driver.Precomputer;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.serving.Succession;
@@ -19,6 +21,7 @@ import dev.starling.internal.libp2p.gossipsub.GossipMachine;
 import dev.starling.internal.libp2p.gossipsub.GossipOutput;
 import dev.starling.internal.libp2p.gossipsub.GossipVersion;
 import dev.starling.internal.libp2p.gossipsub.IdForm;
+import dev.starling.internal.libp2p.gossipsub.PreparedRpc;
 import dev.starling.libp2p.GossipMessage;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.libp2p.Verdict;
@@ -70,6 +73,8 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     private final GossipMachine machine;
     private final Deque<Runnable> afterOutputs = new ArrayDeque<>(0);
     private final MachineDriver<GossipInput, GossipOutput> driver;
+    private final Precomputer precomputer;
+    private final SigningQueue signing;
     private final NeighbourStreams streams;
     private final Map<PeerId, Identified> identifyByPeer = new HashMap<>();
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
@@ -93,6 +98,9 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
         driver = MachineDriver.of(home, machine, this::onHeartbeat, this::perform);
+        precomputer =
+                new Precomputer(InternalHost.of(host).computingThreads(), () -> home.execute(this::onPrecomputed));
+        signing = new SigningQueue(precomputer, (message, token) -> call(env -> machine.publish(token, message, env)));
         sequences = new SequenceReservation(host.protocolStore(TAG));
         limits = new TopicLimits(host, config.limits());
         streams = new NeighbourStreams(host, config, this);
@@ -117,6 +125,11 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
 
     private void feed(GossipInput input) {
         call(env -> machine.handle(input, env));
+    }
+
+    private void onPrecomputed() {
+        signing.drain();
+        streams.onVerified();
     }
 
     private void onHeartbeat() {
@@ -155,6 +168,10 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     public void begin(ProtocolHost same) {
         sequences.restore(home::execute, home.epochMs(), machine::continueAfter);
         peerFinder.begin();
+        if (DeferredBouncyCastle.isActive()) {
+            // Every message needs a signature, for which the JDK takes twenty times as long.
+            host.spawn("loading of curves", DeferredBouncyCastle::load);
+        }
     }
 
     /** Replays the identify information of peers that connected before this protocol was added. */
@@ -191,6 +208,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
 
     @Override
     public void end() {
+        signing.flush();
         stopped = true;
         identifyByPeer.clear();
         driver.stop();
@@ -254,8 +272,13 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     }
 
     @Override
-    public void onRpc(PeerId from, Bytes rpc) {
-        feed(new GossipInput.Received(from, rpc));
+    public PreparedRpc prepare(PeerId from, Bytes rpc) {
+        return machine.prepare(from, rpc, precomputer::add);
+    }
+
+    @Override
+    public void onRpc(PreparedRpc rpc) {
+        call(env -> machine.receive(rpc, env));
     }
 
     @Override
@@ -446,6 +469,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     void leave(Topic topic) {
         if (topics.remove(topic.name(), topic)) {
             home.execute(() -> {
+                signing.flush();
                 feed(new GossipInput.Leave(topic.name()));
                 peerFinder.leave(topic.name());
                 problems.forget(topic.name());
@@ -458,9 +482,10 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         long token = tokens.incrementAndGet();
         observers.topicPublish(token, topic.name(), message);
         topic.backlog.onPublish();
+        signing.expect();
         home.execute(() -> {
             publishing.put(token, new Publishing(topic, sent));
-            feed(new GossipInput.Publish(token, topic.name(), message));
+            signing.add(token, machine.number(topic.name(), message, home.epochMs()));
         });
         return sent;
     }
@@ -522,6 +547,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         topics.values().forEach(linger::remove);
         DeliveryConfirmation confirmation = new DeliveryConfirmation(host, timeout);
         home.execute(() -> {
+            signing.flush();
             confirmation.watch(
                     streams.all().stream()
                             .filter(stream ->

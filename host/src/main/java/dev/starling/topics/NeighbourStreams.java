@@ -9,6 +9,7 @@ import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.gossipsub.Frames;
 import dev.starling.internal.libp2p.gossipsub.GossipOutput;
 import dev.starling.internal.libp2p.gossipsub.GossipVersion;
+import dev.starling.internal.libp2p.gossipsub.PreparedRpc;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -17,9 +18,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +43,9 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
 
         void onDown(PeerId peer);
 
-        void onRpc(PeerId from, Bytes rpc);
+        PreparedRpc prepare(PeerId from, Bytes rpc);
+
+        void onRpc(PreparedRpc rpc);
 
         /** Returns an RPC with a neighbour's subscriptions. */
         Bytes subscriptionsOf(PeerId peer);
@@ -57,6 +62,7 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     private final Map<PeerId, OutboundStream> up = new LinkedHashMap<>();
 
     private final Map<PeerId, List<InboundStream>> inbound = new HashMap<>();
+    private final Set<InboundStream> verifying = new LinkedHashSet<>(0);
     /** The last streams of the neighbours that were lost within {@link #cachedNs}. */
     private final ExpiringMap<PeerId, OutboundStream> lost;
 
@@ -263,8 +269,25 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     }
 
     @Override
-    public void onRpc(InboundStream from, Bytes rpc) {
-        listener.onRpc(from.connection.remote(), rpc);
+    public PreparedRpc prepare(InboundStream from, Bytes rpc) {
+        return listener.prepare(from.connection.remote(), rpc);
+    }
+
+    @Override
+    public void onRpc(PreparedRpc rpc) {
+        listener.onRpc(rpc);
+    }
+
+    @Override
+    public void awaitVerification(InboundStream stream) {
+        verifying.add(stream);
+    }
+
+    /** Continues with the streams that wait for a verification. */
+    void onVerified() {
+        List<InboundStream> waiting = List.copyOf(verifying);
+        verifying.clear();
+        waiting.forEach(InboundStream::drain);
     }
 
     @Override

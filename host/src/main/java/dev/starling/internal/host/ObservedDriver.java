@@ -5,6 +5,8 @@ import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.DatagramDriver;
 import java.util.SortedMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Carries a peer's observers to every part that has its driver, and passes the peer's warnings to them. */
 @SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
@@ -27,6 +29,11 @@ public record ObservedDriver(WorldDriver world, PeerObservers observers) impleme
     @Override
     public Runnable interrupter() {
         return world.interrupter();
+    }
+
+    @Override
+    public @Nullable Executor computingThreads() {
+        return world.computingThreads();
     }
 
     @Override

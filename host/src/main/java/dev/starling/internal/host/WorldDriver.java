@@ -4,6 +4,8 @@ import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.DatagramDriver;
 import java.util.SortedMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services that a world provides to one peer: sockets, threads, waiting and error reporting. All methods may be
@@ -30,6 +32,14 @@ public interface WorldDriver {
      */
     default Runnable interrupter() {
         return Thread.currentThread()::interrupt;
+    }
+
+    /**
+     * Returns the threads that compute for the event loops, whose tasks must not block. A simulation has none, and computes everything on its
+     * loops.
+     */
+    default @Nullable Executor computingThreads() {
+        return null;
     }
 
     /** Returns a new {@link WaitPoint}. */

@@ -136,8 +136,7 @@ class GossipAttackTest {
         Bytes number = Bytes.of(new byte[8]);
         Bytes content = Bytes.utf8("stolen");
         Bytes from = author.peerId().bytes();
-        Bytes covered =
-                GossipMessages.write(GossipNet.TOPIC, content, from, number).toBytes();
+        Bytes covered = GossipMessages.write(Bytes.EMPTY, GossipNet.TOPIC, content, from, number, Bytes.EMPTY);
         Bytes ownKey = PublicKey.ed25519(author.publicKey()).encoded();
         Bytes thiefsKey = PublicKey.ed25519(thief.publicKey()).encoded();
         Bytes domain = Bytes.utf8("libp2p-pubsub:");
@@ -266,8 +265,7 @@ class GossipAttackTest {
     private GossipMessage numbered(long value) {
         Bytes number = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
         Bytes from = author.peerId().bytes();
-        Bytes covered =
-                GossipMessages.write(GossipNet.TOPIC, Bytes.EMPTY, from, number).toBytes();
+        Bytes covered = GossipMessages.write(Bytes.EMPTY, GossipNet.TOPIC, Bytes.EMPTY, from, number, Bytes.EMPTY);
         return GossipMessages.signed(
                 GossipNet.TOPIC,
                 Bytes.EMPTY,

@@ -12,6 +12,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.DatagramDriver;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ final class RealPeerDriver implements WorldDriver {
     private final UdpDatagramDriver datagrams;
     private final Listeners listeners;
     private final HandlerThreads handlers;
+    private final Executor computingThreads;
     private final WaitPoints waits;
     private final Supplier<? extends LinkDriver> newLinks;
     private volatile BiConsumer<? super System.Logger.Level, ? super String> problems = (level, message) -> {};
@@ -51,8 +53,10 @@ final class RealPeerDriver implements WorldDriver {
      *
      * @param newLinks creates the peer's transports on first use
      */
-    RealPeerDriver(WorldClock clock, Supplier<? extends LinkDriver> newLinks, Listeners listeners) {
+    RealPeerDriver(
+            WorldClock clock, Executor computingThreads, Supplier<? extends LinkDriver> newLinks, Listeners listeners) {
         datagrams = new UdpDatagramDriver(clock, LocalNetworks.DEFAULT);
+        this.computingThreads = computingThreads;
         this.newLinks = newLinks;
         this.listeners = listeners;
         handlers = new HandlerThreads(listeners.threw());
@@ -107,6 +111,11 @@ final class RealPeerDriver implements WorldDriver {
     @Override
     public void broken(Throwable cause) {
         listeners.broken().accept(cause);
+    }
+
+    @Override
+    public Executor computingThreads() {
+        return computingThreads;
     }
 
     @Override

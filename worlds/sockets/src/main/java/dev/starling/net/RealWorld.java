@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each datagram state machine, such as that of the Stream Relay Protocol, has its own event loop in a thread named
  * {@code starling-…}. The byte streams of all peers share a few threads named {@code starling-io-N}, which start on
- * demand. Application code runs on virtual threads.
+ * demand, as do the threads {@code starling-computing-N}, which sign and verify bursts of messages. Application code runs on virtual threads.
  *
  * <p>All threads are daemon threads, so a server ends its {@code main} with {@link #awaitClose}. Close the world before
  * the process exits, because a JVM whose threads are blocked in the kernel takes 300 ms longer to exit.
@@ -81,6 +81,7 @@ public final class RealWorld implements World {
     private final BiConsumer<? super String, ? super Throwable> failures;
     private final WaitPoints waits = new WaitPoints(() -> false);
     private final HandlerThreads handlers;
+    private final ComputingThreads computingThreads = new ComputingThreads();
     private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
     /** The datagram drivers that belong to no peer. */
     private final Set<UdpDatagramDriver> datagrams = ConcurrentHashMap.newKeySet();
@@ -201,6 +202,7 @@ public final class RealWorld implements World {
         AtomicReference<PeerHost> made = new AtomicReference<>();
         RealPeerDriver driver = new RealPeerDriver(
                 clock,
+                computingThreads,
                 () -> new RealLinkDriver(
                         ioLoops().driver(), identity, set.yamux().streams().inboundMax(), set.libp2pListenAddresses()),
                 new RealPeerDriver.Listeners(
@@ -386,6 +388,7 @@ public final class RealWorld implements World {
         if (made != null) {
             made.close();
         }
+        computingThreads.close();
         ended = true;
         ending.close();
     }

@@ -25,6 +25,7 @@ class LinksOfPeersTest {
         try (IoLoops loops = IoLoops.open(LinkOptions.DEFAULT, clock, (text, cause) -> {})) {
             RealPeerDriver driver = new RealPeerDriver(
                     clock,
+                    Runnable::run,
                     loops::driver,
                     new RealPeerDriver.Listeners((name, cause) -> {}, (what, why) -> {}, cause -> {}, () -> {}));
             assertThat(driver.counters()).doesNotContainKey("links-open");

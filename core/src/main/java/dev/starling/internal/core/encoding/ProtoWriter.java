@@ -53,9 +53,15 @@ public final class ProtoWriter {
 
     /** Writes bytes, or a nested message that is already encoded. */
     public ProtoWriter bytes(int field, byte[] value) {
-        key(field, ProtoReader.BYTES);
-        out.writeBytes(Varint.encode(value.length));
+        bytesHeader(field, value.length);
         out.writeBytes(value);
+        return this;
+    }
+
+    /** Writes what precedes a value of this length. The caller appends that value to the encoded message. */
+    public ProtoWriter bytesHeader(int field, int length) {
+        key(field, ProtoReader.BYTES);
+        out.writeBytes(Varint.encode(length));
         return this;
     }
 

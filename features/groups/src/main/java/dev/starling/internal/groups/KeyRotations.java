@@ -153,7 +153,8 @@ final class KeyRotations {
 
     private Publication publish(Own rotation) {
         long token = peer.nextToken();
-        InternalPublication publication = peer.publish(token, rotation.retired, OPTIONS, rotation.message);
+        InternalPublication publication =
+                peer.publish(token, rotation.retired, OPTIONS, rotation.message, /* waits= */ false);
         publication.exempt();
         rotation.token = token;
         return publication;

@@ -50,10 +50,12 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link InternalHost}, which exposes a host to its protocols. */
 record DefaultProtocolHost(
@@ -119,6 +121,11 @@ record DefaultProtocolHost(
     @Override
     public WaitPoint waitPoint() {
         return driver.waitPoint();
+    }
+
+    @Override
+    public @Nullable Executor computingThreads() {
+        return driver.computingThreads();
     }
 
     @Override

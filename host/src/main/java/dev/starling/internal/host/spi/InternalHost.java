@@ -31,9 +31,11 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The services of a libp2p host for Starling's own protocols. Methods may be called from any thread and do not block, unless they state otherwise. */
 @SuppressWarnings("exports") // A module sees only those of the named types that it uses.
@@ -81,6 +83,10 @@ public interface InternalHost extends ProtocolHost {
     // ---- threads and handlers
 
     WaitPoint waitPoint();
+
+    /** See {@link dev.starling.internal.host.WorldDriver#computingThreads}. */
+    @Nullable
+    Executor computingThreads();
 
     /** Returns whether the host is draining or closing. */
     boolean isStopping();

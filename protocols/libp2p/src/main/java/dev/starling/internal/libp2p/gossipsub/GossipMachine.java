@@ -9,6 +9,8 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.collections.ExpiringMap;
 import dev.starling.internal.core.crypto.ProofVerifier;
 import dev.starling.internal.core.encoding.ProtoWriter;
+import dev.starling.internal.core.util.Precomputation;
+import dev.starling.libp2p.GossipMessage;
 import dev.starling.libp2p.Verdict;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The GossipSub router of one host, for all its topics. */
 public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
@@ -66,18 +70,60 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
     public void handle(GossipInput input, Env<? super GossipOutput> env) {
         context.begin(env);
         switch (input) {
-            case GossipInput.Received(PeerId from, Bytes rpc) -> onRpc(from, rpc);
+            case GossipInput.Received(PeerId from, Bytes rpc) -> onRpc(new PreparedRpc(from, rpc, null));
             case GossipInput.PeerUp up -> onPeerUp(up);
             case GossipInput.PeerDown(PeerId peer) -> onPeerDown(peer);
             case GossipInput.Recorded(PeerId peer, Bytes envelope) -> onPeerRecord(peer, envelope);
             case GossipInput.Tick() -> heartbeatIfDue();
             case GossipInput.Join(String name, TopicRules rules) -> join(topic(name), rules);
             case GossipInput.Leave(String name) -> leave(name);
-            case GossipInput.Publish(long token, String name, Bytes data) -> pipeline.publish(token, topic(name), data);
+            case GossipInput.Publish(long token, String name, Bytes data) ->
+                pipeline.publish(token, topic(name), pipeline.signer.publish(name, data, context.epochMs()));
             case GossipInput.Judged(Bytes id, Verdict verdict) -> pipeline.onValidated(id, verdict);
             case GossipInput.Explicit(PeerId peer, boolean wanted) -> explicit(peer, wanted);
             case GossipInput.Rate(PeerId peer, double score) -> rate(peer, score);
         }
+        schedule();
+        context.finish();
+    }
+
+    /**
+     * Decodes an RPC ahead of its turn, and offers the verifications that it will probably need. The driver must pass each result to
+     * {@link #receive}. Together, the two calls have the effect of {@link GossipInput.Received} at the time of the second.
+     */
+    public PreparedRpc prepare(PeerId from, Bytes encoded, Consumer<Precomputation<?>> precomputer) {
+        GossipPeer peer = context.neighbours.get(from);
+        if (peer == null || isGraylisted(peer)) {
+            return new PreparedRpc(from, encoded, null);
+        }
+        Rpc rpc = decode(encoded);
+        PreparedRpc prepared = new PreparedRpc(from, encoded, rpc);
+        if (rpc != null) {
+            for (GossipMessage message : rpc.messages()) {
+                pipeline.prepare(prepared, message, precomputer);
+            }
+        }
+        return prepared;
+    }
+
+    /** Handles an RPC, and verifies the signatures that have no result yet. */
+    public void receive(PreparedRpc rpc, Env<? super GossipOutput> env) {
+        context.begin(env);
+        onRpc(rpc);
+        pipeline.release(rpc);
+        schedule();
+        context.finish();
+    }
+
+    /** Numbers a message, and returns the computation that signs it. The driver passes the results to {@link #publish} in the same order. */
+    public Precomputation<GossipMessage> number(String topic, Bytes data, long epochMs) {
+        return pipeline.signer.prepare(topic, data, epochMs);
+    }
+
+    /** Like {@link GossipInput.Publish}, for a result of {@link #number}. */
+    public void publish(long token, GossipMessage message, Env<? super GossipOutput> env) {
+        context.begin(env);
+        pipeline.publish(token, topic(message.topic()), message);
         schedule();
         context.finish();
     }
@@ -247,17 +293,17 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     // ---- received RPCs
 
-    private void onRpc(PeerId from, Bytes encoded) {
-        GossipPeer peer = context.neighbours.get(from);
+    private void onRpc(PreparedRpc received) {
+        GossipPeer peer = context.neighbours.get(received.from);
         if (peer != null) {
-            read(peer, encoded).ifPresent(rpc -> onRpc(peer, rpc));
+            read(peer, received).ifPresent(rpc -> onRpc(peer, rpc));
         } else if (context.neighbours.size() < config.limits().neighbours()) {
-            onRpcOfFormerNeighbour(from, encoded);
+            onRpcOfFormerNeighbour(received.from, received);
         }
     }
 
     /** The last RPCs can follow their sender's departure, and the sender may have seen them read. Only their messages still matter. */
-    private void onRpcOfFormerNeighbour(PeerId from, Bytes encoded) {
+    private void onRpcOfFormerNeighbour(PeerId from, PreparedRpc received) {
         GossipPeer peer = new GossipPeer(
                 new GossipInput.PeerUp(
                         from,
@@ -267,19 +313,29 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
                         IdForm.PEER_ID,
                         /* trusted= */ false),
                 peerScores.onConnected(from, Optional.empty(), context.nowNs()));
-        read(peer, encoded).ifPresent(rpc -> rpc.messages().forEach(message -> pipeline.receive(peer, message)));
+        read(peer, received).ifPresent(rpc -> rpc.messages().forEach(message -> pipeline.receive(peer, message)));
         peerScores.onDisconnected(peer.peerScore, peer.ip, context.nowNs());
     }
 
-    private Optional<Rpc> read(GossipPeer peer, Bytes encoded) {
-        if (peer.ownScore() < config.scoring().thresholds().graylist() && !context.isExplicit(peer)) {
+    private boolean isGraylisted(GossipPeer peer) {
+        return peer.ownScore() < config.scoring().thresholds().graylist() && !context.isExplicit(peer);
+    }
+
+    private @Nullable Rpc decode(Bytes encoded) {
+        try {
+            return RpcReader.read(encoded, config.limits());
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+
+    private Optional<Rpc> read(GossipPeer peer, PreparedRpc received) {
+        if (isGraylisted(peer)) {
             context.count(GossipCount.GRAYLISTED);
             return Optional.empty();
         }
-        Rpc rpc;
-        try {
-            rpc = RpcReader.read(encoded, config.limits());
-        } catch (IllegalArgumentException malformed) {
+        Rpc rpc = received.decoded == null ? decode(received.encoded) : received.decoded;
+        if (rpc == null) {
             context.count(GossipCount.MALFORMED);
             peer.peerScore.penalize(1);
             return Optional.empty();

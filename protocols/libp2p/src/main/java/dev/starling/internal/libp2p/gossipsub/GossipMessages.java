@@ -43,33 +43,41 @@ public final class GossipMessages {
 
     /** Creates a message without an author. */
     public static GossipMessage unsigned(String topic, Bytes data) {
-        return new GossipMessage(write(topic, data, null, null).toBytes(), topic, data, null, null, null, null);
+        return new GossipMessage(
+                write(Bytes.EMPTY, topic, data, null, null, Bytes.EMPTY), topic, data, null, null, null, null);
     }
 
     /**
-     * Encodes the fields that a signature covers (pubsub/README.md, "Message Signing"). They exclude the signature and
-     * also the key, although the specification does not mention the latter.
+     * Encodes the fields that a signature covers (pubsub/README.md, "Message Signing") between a prefix and a suffix, and copies the data
+     * only once. They exclude the signature and also the key, although the specification does not mention the latter.
      */
-    public static ProtoWriter write(String topic, @Nullable Bytes data, @Nullable Bytes from, @Nullable Bytes number) {
-        ProtoWriter out = new ProtoWriter();
+    public static Bytes write(
+            Bytes prefix,
+            String topic,
+            @Nullable Bytes data,
+            @Nullable Bytes from,
+            @Nullable Bytes number,
+            Bytes suffix) {
+        ProtoWriter before = new ProtoWriter();
+        ProtoWriter after = new ProtoWriter();
         if (from != null) {
-            out.bytes(FROM, from);
+            before.bytes(FROM, from);
         }
         if (data != null) {
-            out.bytes(DATA, data);
+            before.bytesHeader(DATA, data.length());
         }
         if (number != null) {
-            out.bytes(NUMBER, number);
+            after.bytes(NUMBER, number);
         }
-        return out.text(TOPIC, topic);
+        after.text(TOPIC, topic);
+        return Bytes.concat(prefix, before.toBytes(), data == null ? Bytes.EMPTY : data, after.toBytes(), suffix);
     }
 
     public static GossipMessage signed(String topic, Bytes data, Bytes from, Bytes number, Bytes signature, Bytes key) {
-        Bytes encoded = write(topic, data, from, number)
-                .bytes(SIGNATURE, signature)
-                .bytes(KEY, key)
-                .toBytes();
-        return new GossipMessage(encoded, topic, data, from, number, signature, key);
+        Bytes proof =
+                new ProtoWriter().bytes(SIGNATURE, signature).bytes(KEY, key).toBytes();
+        return new GossipMessage(
+                write(Bytes.EMPTY, topic, data, from, number, proof), topic, data, from, number, signature, key);
     }
 
     static boolean isFrom(GossipMessage message, Bytes peer) {

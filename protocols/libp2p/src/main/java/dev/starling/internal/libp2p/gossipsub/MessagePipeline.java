@@ -4,14 +4,19 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ProofVerifier;
+import dev.starling.internal.core.util.Precomputation;
+import dev.starling.internal.libp2p.gossipsub.PreparedRpc.Check;
 import dev.starling.internal.libp2p.gossipsub.ValidationQueue.PendingMessage;
 import dev.starling.libp2p.GossipMessage;
 import dev.starling.libp2p.Verdict;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Processes pubsub messages: deduplication, signature verification, validation, delivery and forwarding. It also
@@ -25,6 +30,8 @@ final class MessagePipeline {
     private final GossipControl gossip;
     private final Bytes self;
     private final ValidationQueue validating;
+    /** The verifications of the prepared RPCs by message id. The map is never iterated. */
+    private final Map<Bytes, Check> checks = new HashMap<>(0);
 
     MessagePipeline(GossipContext context, GossipControl gossip, Identity identity, ProofVerifier verifier) {
         this.context = context;
@@ -35,6 +42,47 @@ final class MessagePipeline {
     }
 
     // ---- received messages
+
+    /** Offers the verification of a message that {@link #receive} would verify now, unless a copy of it is being verified. */
+    void prepare(PreparedRpc rpc, GossipMessage message, Consumer<Precomputation<?>> precomputer) {
+        TopicState topic = context.topics.get(message.topic());
+        if (topic == null
+                || !topic.joined
+                || message.signature() == null
+                || signer.policyViolation(message).isPresent()
+                || tooLong(topic, message)
+                || GossipMessages.isFrom(message, self)) {
+            return;
+        }
+        Bytes id = topic.rules.ids().of(message);
+        if (context.seen.has(id)) {
+            return;
+        }
+        Check check = checks.get(id);
+        if (check == null) {
+            check = new Check(
+                    id, message, new Precomputation<>(message.encoded().length(), () -> signer.verify(message)));
+            checks.put(id, check);
+            precomputer.accept(check.valid());
+        }
+        rpc.checks.add(check);
+    }
+
+    /** Forgets the verifications of an RPC that has been handled. */
+    void release(PreparedRpc rpc) {
+        for (Check check : rpc.checks) {
+            checks.remove(check.id());
+        }
+    }
+
+    /** A forgery can have the id of a genuine message, so a result applies only to the same bytes. */
+    private boolean verify(Bytes id, GossipMessage message) {
+        Check check = checks.get(id);
+        if (check != null && check.message().encoded().equals(message.encoded())) {
+            return check.valid().get();
+        }
+        return signer.verify(message);
+    }
 
     void receive(GossipPeer via, GossipMessage message) {
         TopicState topic = context.topics.get(message.topic());
@@ -66,7 +114,7 @@ final class MessagePipeline {
             drop(id, message, GossipCount.REPLAYED);
         } else if (GossipMessages.isFrom(message, self)) {
             drop(id, message, GossipCount.NOT_OURS);
-        } else if (!signer.verify(message)) {
+        } else if (!verify(id, message)) {
             // The id is not marked as seen, because the genuine message with this id may still arrive.
             context.count(GossipCount.BAD_SIGNATURE);
             via.peerScore.onInvalidMessage(topic);
@@ -88,7 +136,7 @@ final class MessagePipeline {
     /** Drops a message. If its signature is valid, it still fulfils the IWANT promises for its id. */
     private void drop(Bytes id, GossipMessage message, GossipCount reason) {
         context.count(reason);
-        if (context.promises.has(id) && signer.verify(message)) {
+        if (context.promises.has(id) && verify(id, message)) {
             context.promises.fulfil(id);
         }
     }
@@ -209,8 +257,7 @@ final class MessagePipeline {
 
     // ---- publishing
 
-    void publish(long token, TopicState topic, Bytes data) {
-        GossipMessage message = signer.publish(topic.name, data, context.epochMs());
+    void publish(long token, TopicState topic, GossipMessage message) {
         Bytes id = topic.rules.ids().of(message);
         boolean numbered = message.from() != null && topic.rules.hasDefaultIds();
         List<PeerId> ids = List.of();

@@ -8,6 +8,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.crypto.ProofVerifier;
+import dev.starling.internal.core.util.Precomputation;
 import dev.starling.libp2p.GossipMessage;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -46,20 +47,28 @@ public final class MessageSigner {
      * because other peers reject a number that is not above those of earlier runs.
      */
     public GossipMessage publish(String topic, Bytes data, long epochMs) {
+        return prepare(topic, data, epochMs).get();
+    }
+
+    /** Like {@link #publish}, but only takes the sequence number now. */
+    Precomputation<GossipMessage> prepare(String topic, Bytes data, long epochMs) {
         if (signing == Signing.STRICT_NO_SIGN) {
-            return GossipMessages.unsigned(topic, data);
+            return new Precomputation<>(data.length(), () -> GossipMessages.unsigned(topic, data));
         }
         seqno = Math.max(seqno + 1, epochMs * MS);
         Bytes written =
                 Bytes.wrap(ByteBuffer.allocate(NUMBER_BYTES).putLong(seqno).array());
+        return new Precomputation<>(data.length(), () -> sign(topic, data, written));
+    }
+
+    private GossipMessage sign(String topic, Bytes data, Bytes written) {
         Bytes signature =
                 Bytes.wrap(identity.sign(signedPart(topic, data, self, written).backingArray()));
         return GossipMessages.signed(topic, data, self, written, signature, key);
     }
 
     private static Bytes signedPart(String topic, @Nullable Bytes data, Bytes from, Bytes seqno) {
-        return Bytes.concat(
-                DOMAIN, GossipMessages.write(topic, data, from, seqno).toBytes());
+        return GossipMessages.write(DOMAIN, topic, data, from, seqno, Bytes.EMPTY);
     }
 
     /**
@@ -78,7 +87,7 @@ public final class MessageSigner {
                 : Optional.empty();
     }
 
-    /** Returns whether the message has a valid signature by its author, or true if the policy uses no signatures. */
+    /** Returns whether the message has a valid signature by its author, or true if the policy uses no signatures. It reads no mutable state. */
     public boolean verify(GossipMessage message) {
         Bytes from = message.from();
         Bytes seqno = message.sequenceNumber();
