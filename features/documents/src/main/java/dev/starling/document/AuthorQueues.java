@@ -115,8 +115,9 @@ final class AuthorQueues implements AuthoredUpdates {
                     document.store().of(update.client()).nextClock())) {
                 return isInSnapshot(decoded, update.client()) ? Outcome.APPLIED : Outcome.DROPPED;
             }
-            StructId missing = decoded.missingDependency();
-            if (missing != null) {
+            List<StructId> needs = decoded.missingDependencies();
+            if (!needs.isEmpty()) {
+                StructId missing = needs.getFirst();
                 waiting.computeIfAbsent(missing.client().id, any -> new TreeMap<>())
                         .computeIfAbsent(missing.clock(), any -> new ArrayList<>(1))
                         .add(update.client());

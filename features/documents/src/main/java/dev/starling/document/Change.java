@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Change {
     private final Transaction transaction;
+    private final TouchedItems touched;
     private final TypeNode node;
     private final Set<@Nullable String> keys;
 
-    private Change(Transaction transaction, TypeNode node, Set<@Nullable String> keys) {
+    private Change(Transaction transaction, TouchedItems touched, TypeNode node, Set<@Nullable String> keys) {
+        this.touched = touched;
         this.transaction = transaction;
         this.node = node;
         this.keys = keys;
@@ -35,11 +37,12 @@ public final class Change {
      */
     static void notifyObservers(Transaction transaction, ListenerRunner runner) {
         Map<TypeNode, List<Change>> around = new LinkedHashMap<>();
+        TouchedItems touched = new TouchedItems(transaction);
         transaction.changed().forEach((node, keys) -> {
             if (node.isDeleted()) {
                 return;
             }
-            Change change = new Change(transaction, node, keys);
+            Change change = new Change(transaction, touched, node, keys);
             for (Consumer<? super Change> observer : node.observers(false)) {
                 runner.run(() -> observer.accept(change));
             }
@@ -50,7 +53,7 @@ public final class Change {
             }
         });
         around.forEach((outer, changes) -> {
-            changes.sort(Comparator.comparingInt(change -> change.path().size()));
+            changes.sort(Comparator.comparingInt(change -> change.node.depth()));
             for (Consumer<? super Change> observer : outer.observers(true)) {
                 changes.forEach(change -> runner.run(() -> observer.accept(change)));
             }
@@ -89,11 +92,7 @@ public final class Change {
             if (holder.key != null) {
                 path.addFirst(holder.key);
             } else {
-                long before = 0;
-                for (Item item = holder.left; item != null; item = item.left) {
-                    before += item.isVisible() ? item.length : 0;
-                }
-                path.addFirst((int) before);
+                path.addFirst((int) ListSearch.unitsBefore(holder));
             }
             node = holder.parentType();
         }
@@ -142,19 +141,24 @@ public final class Change {
 
     /** Returns the delta that transforms the previous content into the current content. */
     public List<Delta> delta() {
-        return node.kind().isText() ? new TextDeltaBuilder(transaction, node).all() : listSteps();
+        return node.kind().isText() ? new TextDeltaBuilder(transaction, node).all(touched.of(node)) : listSteps();
     }
 
     private List<Delta> listSteps() {
         List<Delta> steps = new ArrayList<>();
         List<@Nullable Object> inserted = new ArrayList<>();
-        for (Item item = node.first; item != null; item = item.right) {
+        Item next = node.first;
+        long index = 0;
+        for (Item item : touched.of(node)) {
+            long untouched = item == next ? 0 : ListSearch.unitsBefore(item) - index;
+            retain(steps, untouched);
+            next = item.right;
+            index += untouched + item.units();
             boolean was = item.content.isCountable() && transaction.existedBefore(item);
             boolean is = item.content.isCountable() && transaction.existsAfter(item);
             Delta last = steps.isEmpty() ? null : steps.getLast();
             if (was && is) {
-                long before = last instanceof Delta.Retain retain ? retain.length() : 0;
-                join(steps, before > 0, new Delta.Retain(before + item.length));
+                retain(steps, item.length);
             } else if (was) {
                 long before = last instanceof Delta.Delete(long length) ? length : 0;
                 join(steps, before > 0, new Delta.Delete(before + item.length));
@@ -172,6 +176,13 @@ public final class Change {
             steps.removeLast();
         }
         return steps;
+    }
+
+    private static void retain(List<Delta> steps, long units) {
+        if (units > 0) {
+            long before = !steps.isEmpty() && steps.getLast() instanceof Delta.Retain retain ? retain.length() : 0;
+            join(steps, before > 0, new Delta.Retain(before + units));
+        }
     }
 
     private static void join(List<Delta> steps, boolean joins, Delta step) {

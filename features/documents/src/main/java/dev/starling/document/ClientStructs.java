@@ -1,27 +1,17 @@
 package dev.starling.document;
 
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** All structs of one client, in clock order and without gaps. */
-final class ClientStructs {
-    private static final Struct[] NONE = {};
-
-    /**
-     * The number of interpolation steps after which a search falls back to bisection, so that no clock distribution
-     * makes it slow.
-     */
-    private static final int GUESSES = 4;
-
+final class ClientStructs extends StructList {
     /** The client id. Yjs 13 uses 32 bits, and other implementations use 53. */
     final long id;
 
-    private Struct[] structs = NONE;
-    private int size;
+    private long nextClock;
 
-    /** The index at which the last search ended. The next search is usually for a neighbour. */
-    private int found;
+    /** Whether this client is in the store's queue of {@link StructStore#advanced} clients. */
+    boolean queued;
 
     /** The head of the list that records this client's clock before each unfinished transaction. */
     private Transaction.@Nullable ClockAdvance oldest;
@@ -32,17 +22,9 @@ final class ClientStructs {
         this.id = id;
     }
 
-    int size() {
-        return size;
-    }
-
-    Struct at(int index) {
-        return structs[index];
-    }
-
     /** Returns the next expected clock. */
     long nextClock() {
-        return size == 0 ? 0 : structs[size - 1].end();
+        return nextClock;
     }
 
     /** Returns the next expected clock as it was before an unfinished transaction. */
@@ -82,41 +64,9 @@ final class ClientStructs {
             }
             newest = first;
         }
-        insert(size, struct);
+        insert(size(), struct);
+        nextClock = struct.end();
         return first;
-    }
-
-    /** Returns the index of the struct that contains a clock. The clock must be known. */
-    int find(long clock) {
-        int low = 0;
-        int high = size - 1;
-        Struct last = structs[high];
-        if (last.clock <= clock) {
-            return high;
-        }
-        int middle = Math.min(found, high);
-        for (int step = 0; low <= high; step++) {
-            Struct struct = structs[middle];
-            if (struct.clock > clock) {
-                high = middle - 1;
-            } else if (struct.clock + struct.length <= clock) {
-                low = middle + 1;
-            } else {
-                found = middle;
-                return middle;
-            }
-            if (step == 0) {
-                middle = middle < low ? low : high;
-            } else if (step < GUESSES && low < high) {
-                // Interpolation is fast because clocks are usually spread evenly.
-                long first = structs[low].clock;
-                double fraction = (double) (clock - first) / (structs[high].clock - first + 1);
-                middle = fraction < 1 ? low + (int) (fraction * (high - low)) : high;
-            } else {
-                middle = (low + high) >>> 1;
-            }
-        }
-        throw new IllegalStateException("clock " + clock + " of client " + id + " is missing");
     }
 
     /** Removes the record of the oldest transaction, which has finished. */
@@ -142,22 +92,10 @@ final class ClientStructs {
     }
 
     Struct removeLast() {
-        Struct last = structs[--size];
-        Arrays.fill(structs, size, size + 1, null);
+        Struct last = at(size() - 1);
+        remove(size() - 1, 1);
+        nextClock = last.clock;
         return last;
-    }
-
-    void insert(int index, Struct struct) {
-        if (size == structs.length) {
-            structs = Arrays.copyOf(structs, size + (size >> 1) + 2);
-        }
-        System.arraycopy(structs, index, structs, index + 1, size - index);
-        structs[index] = struct;
-        size++;
-    }
-
-    void replace(int index, Struct struct) {
-        structs[index] = struct;
     }
 
     /**
@@ -166,32 +104,27 @@ final class ClientStructs {
      * @return the number of structs that were removed
      */
     int mergeToLeft(int index, StructStore store) {
-        int at = index;
-        while (at > 0 && structs[at - 1].isContinuedBy(structs[at])) {
-            at--;
+        int first = index;
+        while (first > 0 && at(first - 1).isContinuedBy(at(first))) {
+            first--;
         }
         // Merging from the left copies each unit only once.
-        for (int i = at + 1; i <= index; i++) {
-            structs[at].merge(structs[i]);
-            store.addWeight(-structs[i].ownWeight());
+        Struct merged = at(first);
+        for (int i = first + 1; i <= index; i++) {
+            merged.merge(at(i));
+            store.addWeight(-at(i).ownWeight());
         }
-        int merged = index - at;
-        if (merged > 0) {
-            System.arraycopy(structs, index + 1, structs, at + 1, size - index - 1);
-            Arrays.fill(structs, size - merged, size, null);
-            size -= merged;
-        }
-        return merged;
+        remove(first + 1, index - first);
+        return index - first;
     }
 
     /** Joins an item with the one from which a failed edit has split it. */
     void revertSplit(Item rest, StructStore store) {
         int index = find(rest.clock);
-        structs[index - 1].merge(rest);
+        at(index - 1).merge(rest);
         store.addWeight(-rest.ownWeight());
         store.redone().remove(rest);
-        System.arraycopy(structs, index + 1, structs, index, size - index - 1);
-        structs[--size] = null;
+        remove(index, 1);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Local edits of arrays and maps. */
@@ -22,23 +23,18 @@ final class CollectionEdits {
         }
         Item left = null;
         if (index > 0) {
-            SearchMarkers.Marker place = list.unit(index - 1);
+            ListSearch.Place place = ListSearch.unit(list, index - 1);
             left = place.item();
             if (index - place.before() < left.length) {
                 StructStore.splitItem(left, index - place.before(), transaction);
             }
         }
         insertAfter(transaction, list, left, values);
-        list.moved(index, values.size());
     }
 
     /** Appends values after the last item, even if that item is deleted. */
     static void push(Transaction transaction, TypeNode list, List<?> values) {
-        Item last = list.length == 0 ? list.first : list.unit(list.length - 1).item();
-        while (last != null && last.right != null) {
-            last = last.right;
-        }
-        insertAfter(transaction, list, last, values);
+        insertAfter(transaction, list, ListSearch.last(list), values);
     }
 
     private static IndexOutOfBoundsException outOfBounds(long index, TypeNode list) {
@@ -115,13 +111,13 @@ final class CollectionEdits {
         if (count > list.length - index) {
             throw outOfBounds(index + count - 1, list);
         }
-        SearchMarkers.Marker place = list.unit(index);
+        ListSearch.Place place = ListSearch.unit(list, index);
         Item item = place.item();
         if (index > place.before()) {
             item = StructStore.splitItem(item, index - place.before(), transaction);
         }
-        long rest = count;
-        for (; rest > 0 && item != null; item = item.right) {
+        for (long rest = count; rest > 0; item = item.right) {
+            item = Objects.requireNonNull(ListSearch.liveFrom(item));
             if (item.isVisible()) {
                 if (rest < item.length) {
                     StructStore.splitItem(item, rest, transaction);
@@ -130,7 +126,6 @@ final class CollectionEdits {
                 item.delete(transaction);
             }
         }
-        list.moved(index, rest - count);
     }
 
     static void set(Transaction transaction, TypeNode map, String name, @Nullable Object unconverted) {

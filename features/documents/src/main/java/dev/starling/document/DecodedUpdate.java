@@ -2,12 +2,11 @@ package dev.starling.document;
 
 import dev.starling.internal.documents.wire.StructReader;
 import dev.starling.internal.documents.wire.StructWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** An update that has been decoded for a document, but not applied. */
 record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted) {
@@ -23,48 +22,55 @@ record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted
         return new DecodedUpdate(structs, deleted);
     }
 
-    /** Returns an id that the update needs and that neither the document nor the update has, or null if all of it can be applied. */
-    @Nullable
-    StructId missingDependency() {
+    /**
+     * Returns the ids that the update needs and that neither the document nor the update has, but only the last one of each client. All of
+     * the update can be applied if there is none.
+     */
+    List<StructId> missingDependencies() {
+        Map<ClientStructs, Long> missing = new LinkedHashMap<>();
         Map<ClientStructs, Long> ends = new HashMap<>();
-        for (Map.Entry<ClientStructs, List<Struct>> row : structs.entrySet()) {
-            long end = row.getKey().nextClock();
-            for (Struct struct : row.getValue()) {
-                if (!(struct instanceof SkipStruct)) {
-                    if (struct.clock > end) {
-                        return new StructId(struct.client, struct.clock - 1);
-                    }
-                    end = Math.max(end, struct.end());
-                }
-            }
-            // A skip at the end, which Yjs never writes, makes the skipped ids a dependency.
-            if (!row.getValue().isEmpty() && row.getValue().getLast().end() > end) {
-                return new StructId(row.getKey(), row.getValue().getLast().end() - 1);
-            }
-            ends.put(row.getKey(), end);
-        }
-        ToLongFunction<ClientStructs> endOf = client -> {
-            Long end = ends.get(client);
-            return end == null ? client.nextClock() : end;
-        };
+        structs.forEach((client, row) -> ends.put(client, findGaps(client, row, missing)));
         for (List<Struct> row : structs.values()) {
             for (Struct struct : row) {
-                StructId missing = struct instanceof Item item && item.end() > item.client.nextClock()
-                        ? item.dependencyBeyond(endOf)
-                        : null;
-                if (missing != null) {
-                    return missing;
+                if (struct instanceof Item item
+                        && item.end() > item.client.nextClock()
+                        && item.missingDependency() != null) {
+                    item.namedIds().forEach(id -> require(id.client(), id.clock(), ends, missing));
                 }
             }
         }
         for (ClientStructs client : deleted.clients()) {
             DeleteSet.ClockRanges ranges = deleted.of(client);
-            long last = ranges.until(ranges.size() - 1) - 1;
-            if (last >= endOf.applyAsLong(client)) {
-                return new StructId(client, last);
+            require(client, ranges.until(ranges.size() - 1) - 1, ends, missing);
+        }
+        List<StructId> ids = new ArrayList<>(missing.size());
+        missing.forEach((client, clock) -> ids.add(new StructId(client, clock)));
+        return ids;
+    }
+
+    /** Notes the last clock that is missing before or between a client's structs, and returns the clock that they reach. */
+    private static long findGaps(ClientStructs client, List<Struct> row, Map<ClientStructs, Long> missing) {
+        long end = client.nextClock();
+        for (Struct struct : row) {
+            if (!(struct instanceof SkipStruct)) {
+                if (struct.clock > end) {
+                    missing.put(client, struct.clock - 1);
+                }
+                end = Math.max(end, struct.end());
             }
         }
-        return null;
+        // A skip at the end, which Yjs never writes, makes the skipped ids a dependency.
+        if (!row.isEmpty() && row.getLast().end() > end) {
+            missing.put(client, row.getLast().end() - 1);
+        }
+        return end;
+    }
+
+    private static void require(
+            ClientStructs client, long clock, Map<ClientStructs, Long> ends, Map<ClientStructs, Long> missing) {
+        if (clock >= client.nextClock() && clock >= ends.getOrDefault(client, 0L)) {
+            missing.merge(client, clock, Math::max);
+        }
     }
 
     /** Returns the clock that each client must reach, with this update's own structs, so that all of it can be applied. */
@@ -88,9 +94,13 @@ record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted
     /** Returns the ids of the structs. */
     DeleteSet written() {
         DeleteSet written = new DeleteSet();
-        structs.forEach((client, all) -> all.stream()
-                .filter(struct -> !(struct instanceof SkipStruct))
-                .forEach(struct -> written.add(client, struct.clock, struct.length)));
+        for (List<Struct> row : structs.values()) {
+            for (Struct struct : row) {
+                if (!(struct instanceof SkipStruct)) {
+                    written.add(struct.client, struct.clock, struct.length);
+                }
+            }
+        }
         return written;
     }
 

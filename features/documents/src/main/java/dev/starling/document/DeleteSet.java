@@ -93,7 +93,8 @@ final class DeleteSet {
     /** The maximum memory use of one range, in bytes. */
     private static final int WEIGHT = 32;
 
-    private final Map<ClientStructs, ClockRanges> byClient = new LinkedHashMap<>();
+    /** Most sets have at most one client, and then this map is an immutable one, which is much cheaper to create. */
+    private Map<ClientStructs, ClockRanges> byClient = Map.of();
 
     DeleteSet() {}
 
@@ -102,7 +103,7 @@ final class DeleteSet {
     }
 
     void clear() {
-        byClient.clear();
+        byClient = Map.of();
     }
 
     IdRanges toIdRanges() {
@@ -154,7 +155,12 @@ final class DeleteSet {
         ClockRanges spans = byClient.get(client);
         if (spans == null) {
             spans = new ClockRanges();
-            byClient.put(client, spans);
+            if (byClient.isEmpty()) {
+                byClient = Map.of(client, spans);
+            } else {
+                byClient = byClient.size() == 1 ? new LinkedHashMap<>(byClient) : byClient;
+                byClient.put(client, spans);
+            }
         }
         spans.add(from, from + length);
     }
@@ -187,8 +193,10 @@ final class DeleteSet {
 
     /** Returns the clients that have ranges, with the highest id first. */
     List<ClientStructs> clients() {
-        if (byClient.isEmpty()) {
-            return List.of();
+        if (byClient.size() < 2) {
+            return byClient.isEmpty()
+                    ? List.of()
+                    : List.of(byClient.keySet().iterator().next());
         }
         List<ClientStructs> clients = new ArrayList<>(byClient.keySet());
         clients.sort(StructStore.HIGHEST_FIRST);

@@ -130,7 +130,7 @@ public final class Document {
 
     /**
      * Returns the limit in bytes to which remote updates may raise {@link #memoryBytes}. The default is 256 MiB. It does not
-     * apply to local edits.
+     * apply to local edits, so raise it before you load a saved state that may be larger.
      */
     public long memoryBytesMax() {
         return store.weightMax;
@@ -370,8 +370,7 @@ public final class Document {
         if (!local) {
             dropPending();
         } else if (!pending.isEmpty()) {
-            pending.take();
-            pending.takeDeletions();
+            pending.clear();
             dropped++;
         }
     }
@@ -450,7 +449,9 @@ public final class Document {
         if (observed) {
             Change.notifyObservers(completed, errors::tell);
         }
-        for (Consumer<? super Transaction.Section> listener : List.copyOf(sectionListeners)) {
+        // Listeners are only ever added, and one that is added meanwhile is not called.
+        for (int i = 0, count = sectionListeners.size(); i < count; i++) {
+            Consumer<? super Transaction.Section> listener = sectionListeners.get(i);
             errors.tell(() -> listener.accept(completed.lastSection()));
         }
         uncleaned.add(completed);
@@ -476,8 +477,8 @@ public final class Document {
         if (storing != null) {
             completed.held().forEach(update -> errors.tell(() -> storing.held(update, completed.origin())));
         }
-        if (!completed.added().isEmpty() || !completed.removed().isEmpty()) {
-            SubDocuments event = new SubDocuments(Set.copyOf(completed.added()), Set.copyOf(completed.removed()));
+        SubDocuments event = completed.subDocuments();
+        if (event != null) {
             List.copyOf(subDocumentListeners).forEach(listener -> errors.tell(() -> listener.accept(event)));
         }
         for (Transaction.ClockAdvance growth : completed.grown()) {
@@ -585,7 +586,7 @@ public final class Document {
     /** Applies a complete difference. Its deletions count against its insertions, so a full document can still be replaced. */
     void apply(DecodedUpdate difference, @Nullable Object origin) {
         runRemote(origin, transaction -> {
-            if (difference.missingDependency() != null) {
+            if (!difference.missingDependencies().isEmpty()) {
                 throw new MalformedUpdate("the difference depends on an update that it does not contain");
             }
             transaction.weightMax = store.weightMax;
@@ -624,7 +625,8 @@ public final class Document {
                 transaction -> {
                     boolean local = transaction.isLocal();
                     long ownClock = own.nextClock();
-                    // This also applies within a local transaction, because the indices of remote edits are not known.
+                    // This also applies within a local transaction, where an update must not fail as a local edit
+                    // would.
                     transaction.local(false);
                     try {
                         integration.accept(transaction);
@@ -644,10 +646,10 @@ public final class Document {
 
     /** Returns the update in format 1 if it is held back. A repetition counts too, because its origin may differ. */
     private @Nullable Bytes integrateOrHold(DecodedUpdate update, Transaction transaction) {
-        StructId missing = update.missingDependency();
+        List<StructId> missing = update.missingDependencies();
         makeRoom(StructCodec.weightOfNewStructs(update.structs()));
         transaction.hasAppliedUpdate = true;
-        if (missing != null) {
+        if (!missing.isEmpty()) {
             return held.add(update, missing, transaction);
         }
         integrate(update, transaction);
@@ -655,20 +657,24 @@ public final class Document {
     }
 
     private void integrate(DecodedUpdate decoded, Transaction transaction) {
-        pending.add(StructIntegrator.integrate(transaction, decoded.structs()));
+        StructIntegrator.integrate(transaction, decoded.structs()).forEach((client, row) -> {
+            pending.add(client, row);
+            store.advanced(client);
+        });
         delete(transaction, decoded.deleted());
-        if (!pending.deletions().isEmpty()) {
-            delete(transaction, pending.takeDeletions());
-        }
     }
 
     /** Applies the pending and the held updates whose dependencies have arrived. */
     private void release(Transaction transaction) {
         List<Bytes> ready;
         do {
-            while (pending.isReady()) {
-                pending.add(StructIntegrator.integrate(transaction, pending.take()));
-                delete(transaction, pending.takeDeletions());
+            for (ClientStructs client = store.nextAdvanced(); client != null; client = store.nextAdvanced()) {
+                pending.resume(client, transaction);
+                DeleteSet known = pending.takeDeletions(client);
+                if (known != null) {
+                    delete(transaction, known);
+                }
+                held.advanced(client);
             }
             ready = held.takeReady(transaction);
             for (Bytes update : ready) {
@@ -694,8 +700,7 @@ public final class Document {
 
     private void dropPending() {
         if (hasPendingUpdates()) {
-            pending.take();
-            pending.takeDeletions();
+            pending.clear();
             held.clear();
             dropped++;
         }
@@ -714,7 +719,7 @@ public final class Document {
     private void delete(Transaction transaction, ClientStructs client, long from, long until) {
         long known = client.nextClock();
         if (until > Math.max(from, known)) {
-            pending.deletions().add(client, Math.max(from, known), until - Math.max(from, known));
+            pending.addDeletion(client, Math.max(from, known), until);
         }
         long end = Math.min(until, known);
         if (from >= end) {

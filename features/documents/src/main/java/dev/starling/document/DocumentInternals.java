@@ -208,7 +208,7 @@ final class DocumentInternals implements DocumentAccess {
         if (index >= list.node.length) {
             return false;
         }
-        SearchMarkers.Marker place = list.node.unit(index);
+        ListSearch.Place place = ListSearch.unit(list.node, index);
         long between = index - place.before();
         for (Item item = place.item().left; item != null && between <= distance; item = item.left) {
             if (item.isDeleted()) {
@@ -333,7 +333,7 @@ final class DocumentInternals implements DocumentAccess {
     public OptionalLong clientOf(SharedType list, long index) {
         return index < 0 || index >= list.node.length
                 ? OptionalLong.empty()
-                : OptionalLong.of(list.node.unit(index).item().client.id);
+                : OptionalLong.of(ListSearch.unit(list.node, index).item().client.id);
     }
 
     @Override

@@ -3,198 +3,124 @@ package dev.starling.document;
 import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.documents.wire.StructWriter;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Encoded updates that are held back as a whole. Each waits for one id, and is examined again when that has arrived. Merged updates can
- * also wait for each other, and are released together once nothing else is missing.
+ * Encoded updates that are held back as a whole. Each waits for one id at a time, and is decoded again only when all that it needs has
+ * arrived. Merged updates can also wait for each other, and are released together once nothing else is missing.
  */
 final class HeldUpdates {
-    private static final int ENTRY_WEIGHT = 250;
-    private static final int CLIENT_WEIGHT = 100;
-
-    private static final class Held {
-        final Bytes update;
-        final StructId awaited;
-        final DeleteSet written;
-        final Map<ClientStructs, Long> required;
-
-        Held(Bytes update, StructId awaited, DecodedUpdate decoded) {
-            this.update = update;
-            this.awaited = awaited;
-            written = decoded.written();
-            required = decoded.requiredClocks();
-        }
-
-        long weight() {
-            return ENTRY_WEIGHT + update.length() + written.weight() + (long) CLIENT_WEIGHT * required.size();
-        }
-
-        /** Visits the client and the first clock of each range of structs. */
-        void forEachRange(BiConsumer<ClientStructs, Long> visitor) {
-            for (ClientStructs client : written.clients()) {
-                DeleteSet.ClockRanges ranges = written.of(client);
-                for (int i = 0; i < ranges.size(); i++) {
-                    visitor.accept(client, ranges.from(i));
-                }
-            }
-        }
-    }
-
-    /** Held updates by an id. */
-    private static final class Index {
-        final Map<ClientStructs, NavigableMap<Long, Set<Held>>> byClient = new LinkedHashMap<>(0);
-
-        void add(ClientStructs client, long clock, Held held) {
-            byClient.computeIfAbsent(client, any -> new TreeMap<>())
-                    .computeIfAbsent(clock, any -> new LinkedHashSet<>(2))
-                    .add(held);
-        }
-
-        void remove(ClientStructs client, long clock, Held held) {
-            NavigableMap<Long, Set<Held>> byClock = Objects.requireNonNull(byClient.get(client));
-            byClock.computeIfPresent(clock, (any, all) -> all.remove(held) && all.isEmpty() ? null : all);
-            if (byClock.isEmpty()) {
-                byClient.remove(client);
-            }
-        }
-    }
-
-    /** A held update that continues a client's structs up to a clock. */
-    private record Source(Held held, long until) {}
-
-    private final Map<Bytes, Held> all = new LinkedHashMap<>(0);
-    private final Index byDependency = new Index();
-    private final Index byRangeStart = new Index();
+    private final Map<Bytes, HeldUpdate> all = new LinkedHashMap<>(0);
     private long weight;
 
+    /** This may still contain updates that were released with a cycle. */
+    private Waiters<HeldUpdate> waiters = new Waiters<>();
+
+    private HeldCycles cycles = new HeldCycles();
+
+    /** The clients that have advanced since the last {@link #takeReady}. */
+    private final List<ClientStructs> advanced = new ArrayList<>(0);
+
+    /** Whether a rollback has made the waiters and the cycles invalid. */
+    private boolean rolledBack;
+
     /** Holds an update back, and returns it in format 1. */
-    Bytes add(DecodedUpdate decoded, StructId missing, Transaction transaction) {
-        Held held = new Held(Bytes.wrap(decoded.write(StructWriter.format1())), missing, decoded);
-        insert(held);
-        transaction.onRollback(() -> remove(held));
-        return held.update;
-    }
-
-    private Bytes take(Held held, Transaction transaction) {
-        remove(held);
-        transaction.onRollback(() -> insert(held));
-        return held.update;
-    }
-
-    private void insert(Held held) {
-        if (all.putIfAbsent(held.update, held) != null) {
-            return;
+    Bytes add(DecodedUpdate decoded, List<StructId> missing, Transaction transaction) {
+        HeldUpdate held = new HeldUpdate(decoded, missing);
+        if (insert(held)) {
+            transaction.onRollback(() -> remove(held));
+            transaction.onRollback(this::invalidate);
+            waiters.add(missing.getFirst(), held);
+            cycles.add(held);
         }
-        byDependency.add(held.awaited.client(), held.awaited.clock(), held);
-        held.forEachRange((client, from) -> byRangeStart.add(client, from, held));
-        weight += held.weight();
+        return held.bytes;
     }
 
-    private void remove(Held held) {
-        if (!all.remove(held.update, held)) {
-            return;
+    private boolean insert(HeldUpdate held) {
+        held.present = all.putIfAbsent(held.bytes, held) == null;
+        weight += held.present ? held.weight() : 0;
+        return held.present;
+    }
+
+    private void remove(HeldUpdate held) {
+        held.present = false;
+        weight -= all.remove(held.bytes, held) ? held.weight() : 0;
+    }
+
+    private void invalidate() {
+        rolledBack = true;
+    }
+
+    /** Takes note that a client has more structs. */
+    void advanced(ClientStructs client) {
+        if (!isEmpty()) {
+            advanced.add(client);
         }
-        byDependency.remove(held.awaited.client(), held.awaited.clock(), held);
-        held.forEachRange((client, from) -> byRangeStart.remove(client, from, held));
-        weight -= held.weight();
     }
 
-    /** Removes and returns the updates whose awaited id has arrived, or else one that is merged from several which complete each other. */
+    /** Removes and returns the updates whose needs have arrived, or else one that is merged from several which complete each other. */
     List<Bytes> takeReady(Transaction transaction) {
         if (isEmpty()) {
             return List.of();
         }
-        List<Held> ready = new ArrayList<>();
-        byDependency.byClient.forEach((client, byClock) ->
-                byClock.headMap(client.nextClock()).values().forEach(ready::addAll));
-        return ready.isEmpty()
-                ? takeCycle(transaction)
-                : ready.stream().map(held -> take(held, transaction)).toList();
-    }
-
-    private List<Bytes> takeCycle(Transaction transaction) {
-        Set<Held> blocked = new HashSet<>();
-        for (ClientStructs client : byRangeStart.byClient.keySet()) {
-            Source first = source(client, client.nextClock());
-            Set<Held> cycle = first == null ? Set.of() : complete(first.held, blocked);
-            if (cycle.size() > 1) {
-                return List.of(Bytes.wrap(CRDT.merge(cycle.stream()
-                        .map(held -> take(held, transaction).backingArray())
-                        .toList())));
-            }
+        transaction.onRollback(this::invalidate);
+        List<HeldUpdate> ready = new ArrayList<>();
+        if (rolledBack) {
+            reindex(ready);
         }
-        return List.of();
-    }
-
-    /**
-     * Returns an update with all that it needs, or nothing if an id is missing. The search starts at each client's lowest missing clock,
-     * so a long queue behind one gap costs nothing.
-     *
-     * @param blocked the updates that are known to need a missing id
-     */
-    private Set<Held> complete(Held first, Set<Held> blocked) {
-        Set<Held> chosen = new LinkedHashSet<>(List.of(first));
-        Deque<Held> path = new ArrayDeque<>(chosen);
-        Map<ClientStructs, Long> reached = new HashMap<>();
-        while (!path.isEmpty()) {
-            ClientStructs lacking = lackingClient(path.getFirst(), reached);
-            if (lacking == null) {
-                path.pop();
-                continue;
-            }
-            Source next = source(lacking, reached.getOrDefault(lacking, lacking.nextClock()));
-            if (next == null || blocked.contains(next.held)) {
-                blocked.addAll(path);
-                return Set.of();
-            }
-            reached.put(lacking, next.until);
-            if (chosen.add(next.held)) {
-                path.push(next.held);
-            }
-        }
-        return chosen;
-    }
-
-    private static @Nullable ClientStructs lackingClient(Held held, Map<ClientStructs, Long> reached) {
-        for (Map.Entry<ClientStructs, Long> need : held.required.entrySet()) {
-            if (need.getValue()
-                    > reached.getOrDefault(need.getKey(), need.getKey().nextClock())) {
-                return need.getKey();
-            }
-        }
-        return null;
-    }
-
-    private @Nullable Source source(ClientStructs client, long clock) {
-        NavigableMap<Long, Set<Held>> byClock = byRangeStart.byClient.get(client);
-        if (byClock != null) {
-            for (Set<Held> candidates :
-                    byClock.headMap(clock, true).descendingMap().values()) {
-                for (Held held : candidates) {
-                    long until = held.written.of(client).endOfRange(clock);
-                    if (until > clock) {
-                        return new Source(held, until);
-                    }
+        for (ClientStructs client : advanced) {
+            cycles.advanced(client);
+            for (HeldUpdate held : waiters.takeArrived(client)) {
+                if (held.present) {
+                    await(held, ready);
                 }
             }
         }
-        return null;
+        advanced.clear();
+        if (!ready.isEmpty()) {
+            return take(ready, transaction);
+        }
+        List<Bytes> cycle = take(cycles.findComplete(), transaction);
+        return cycle.isEmpty()
+                ? cycle
+                : List.of(Bytes.wrap(
+                        CRDT.merge(cycle.stream().map(Bytes::backingArray).toList())));
+    }
+
+    private void await(HeldUpdate held, List<HeldUpdate> ready) {
+        StructId awaited = held.awaited();
+        if (awaited == null) {
+            ready.add(held);
+        } else {
+            waiters.add(awaited, held);
+            cycles.awaitsAnother(held);
+        }
+    }
+
+    private void reindex(List<HeldUpdate> ready) {
+        clearIndexes();
+        for (HeldUpdate held : all.values()) {
+            held.reset();
+            cycles.add(held);
+            await(held, ready);
+        }
+    }
+
+    private List<Bytes> take(List<HeldUpdate> some, Transaction transaction) {
+        List<Bytes> updates = new ArrayList<>(some.size());
+        for (HeldUpdate held : some) {
+            remove(held);
+            cycles.remove(held);
+            transaction.onRollback(() -> insert(held));
+            updates.add(held.bytes);
+        }
+        if (isEmpty()) {
+            clearIndexes();
+        }
+        return updates;
     }
 
     boolean contains(Bytes update) {
@@ -215,8 +141,14 @@ final class HeldUpdates {
 
     void clear() {
         all.clear();
-        byDependency.byClient.clear();
-        byRangeStart.byClient.clear();
         weight = 0;
+        clearIndexes();
+    }
+
+    private void clearIndexes() {
+        waiters = new Waiters<>();
+        cycles = new HeldCycles();
+        advanced.clear();
+        rolledBack = false;
     }
 }

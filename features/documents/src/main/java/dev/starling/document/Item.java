@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +32,7 @@ final class Item extends Struct {
     private @Nullable ClientStructs rightClient;
 
     private long rightClock;
+    /** Once the item is integrated, this is its type, or its leaf if the type has a tree. */
     private @Nullable ItemParent parent;
 
     /** The key, if this item is a map entry or an attribute. */
@@ -43,8 +43,6 @@ final class Item extends Struct {
     private boolean deleted;
     /** Whether garbage collection must keep the content, because an undo may restore it. */
     boolean keep;
-    /** Whether a search marker of the parent type points to this item. */
-    boolean marked;
     /** Whether an undo has restored this item. The store holds the replacement's id, because few items have one. */
     private boolean redone;
 
@@ -106,10 +104,24 @@ final class Item extends Struct {
 
     /** Returns the parent type. The item must be integrated. */
     TypeNode parentType() {
-        if (parent instanceof TypeNode type) {
+        if (container() instanceof TypeNode type) {
             return type;
         }
         throw new IllegalStateException("this item is not part of a document");
+    }
+
+    /** Returns the parent without regard to a tree. */
+    private @Nullable ItemParent container() {
+        return parent instanceof TreeNode leaf ? leaf.type : parent;
+    }
+
+    /** Returns the leaf that holds this item. Its type must have a tree. */
+    TreeNode leaf() {
+        return (TreeNode) Objects.requireNonNull(parent);
+    }
+
+    void moveTo(ItemParent leafOrType) {
+        parent = leafOrType;
     }
 
     private StructStore store() {
@@ -151,8 +163,10 @@ final class Item extends Struct {
         return deleted;
     }
 
-    void markDeleted() {
-        deleted = true;
+    /** Reverses the state of an integrated item. A rollback restores the items of a nested type separately. */
+    void toggleDeleted() {
+        deleted = !deleted;
+        parentType().toggled(this);
     }
 
     /** Returns whether the item is visible to readers. */
@@ -160,30 +174,26 @@ final class Item extends Struct {
         return !deleted && content.isCountable();
     }
 
-    /** Returns a client whose missing structs this item depends on, or null if there is none. */
-    @Nullable
-    ClientStructs missingDependency() {
-        if (lacks(originClient, originClock)) {
-            return originClient;
-        }
-        if (lacks(rightClient, rightClock)) {
-            return rightClient;
-        }
-        return parent instanceof StructId(ClientStructs holder, long at) && lacks(holder, at) ? holder : null;
+    /** Returns the number of visible units. */
+    int units() {
+        return isVisible() ? (int) length : 0;
     }
 
-    /** Returns an origin or a parent that lies beyond its client's end, or null. The item must not be integrated. */
+    /** Returns whether the item is a formatting marker that is not deleted. */
+    boolean isMarker() {
+        return !deleted && content instanceof ItemContent.Format;
+    }
+
+    /** Returns an origin or a parent that the document lacks, or null. The item must not be integrated. */
     @Nullable
-    StructId dependencyBeyond(ToLongFunction<ClientStructs> endOf) {
-        if (originClient != null && originClient != client && originClock >= endOf.applyAsLong(originClient)) {
+    StructId missingDependency() {
+        if (originClient != null && lacks(originClient, originClock)) {
             return new StructId(originClient, originClock);
         }
-        if (rightClient != null && rightClient != client && rightClock >= endOf.applyAsLong(rightClient)) {
+        if (rightClient != null && lacks(rightClient, rightClock)) {
             return new StructId(rightClient, rightClock);
         }
-        return parent instanceof StructId holder && holder.clock() >= endOf.applyAsLong(holder.client())
-                ? holder
-                : null;
+        return parent instanceof StructId holder && lacks(holder.client(), holder.clock()) ? holder : null;
     }
 
     /** Returns the ids of the origins and the parent that an update names for this item. The item must be integrated. */
@@ -224,13 +234,13 @@ final class Item extends Struct {
                 clock + offset,
                 offset > 0 ? new StructId(client, clock + offset - 1) : origin,
                 rightOrigin(),
-                parent,
+                container(),
                 key,
                 part);
     }
 
-    private boolean lacks(@Nullable ClientStructs of, long at) {
-        return of != null && of != client && at >= of.nextClock();
+    private boolean lacks(ClientStructs of, long at) {
+        return of != client && at >= of.nextClock();
     }
 
     @Override
@@ -239,12 +249,10 @@ final class Item extends Struct {
         if (known > 0) {
             clock += known;
             length -= known;
-            content = content.split(known);
+            content = content.mutable().split(known);
             replaceSplitSurrogates();
             originClient = client;
             originClock = clock - 1;
-            // The rest continues the known part, so the parent in the update is ignored.
-            parent = null;
         }
         Struct leftStruct = originClient == null ? null : store.endingAt(originClient, originClock, transaction);
         Struct rightStruct = rightClient == null ? null : store.beginningAt(rightClient, rightClock, transaction);
@@ -276,6 +284,11 @@ final class Item extends Struct {
         if (parent instanceof TypeNode type) {
             return type;
         }
+        // The rest of a partly known item has an origin and may also name a parent, which is then ignored.
+        if ((leftStruct == null ? rightStruct : leftStruct) instanceof Item neighbour) {
+            key = neighbour.key;
+            return neighbour.parentType();
+        }
         if (parent instanceof ItemParent.Root root) {
             return transaction.document().root(root.name());
         }
@@ -284,10 +297,6 @@ final class Item extends Struct {
                             && item.content instanceof ItemContent.Nested nested
                     ? nested.type
                     : null;
-        }
-        if ((leftStruct == null ? rightStruct : leftStruct) instanceof Item neighbour) {
-            key = neighbour.key;
-            return neighbour.parentType();
         }
         return null;
     }
@@ -316,20 +325,17 @@ final class Item extends Struct {
         if (right != null) {
             right.left = this;
         } else if (key != null) {
-            type.entries().put(key, this);
+            type.entry(key, this);
             if (left != null) {
                 left.delete(transaction);
             }
         }
-        if (key == null && isVisible()) {
-            type.length += length;
-            if (!transaction.isLocal()) {
-                type.movedRemotely(this, length);
-            }
+        if (key == null) {
+            type.linked(this);
         }
         transaction.append(this);
         content.onIntegrated(transaction, this);
-        transaction.changed(type, key);
+        transaction.changed(this);
         if (type.isDeleted() || (key != null && right != null)) {
             delete(transaction);
         }
@@ -386,32 +392,15 @@ final class Item extends Struct {
         if (deleted) {
             return;
         }
-        TypeNode type = parentType();
-        if (key == null && content.isCountable()) {
-            type.length -= length;
-            if (!transaction.isLocal()) {
-                type.movedRemotely(this, -length);
-            }
-        }
-        deleted = true;
+        toggleDeleted();
         transaction.deleted(this);
-        transaction.changed(type, key);
+        transaction.changed(this);
         content.onDeleted(transaction);
-    }
-
-    /** Reverts {@link #delete} within its transaction. The items of a nested type are restored separately. */
-    void undelete() {
-        deleted = false;
-        if (key == null && content.isCountable()) {
-            parentType().length += length;
-        }
-        parentType().clearMarkers();
     }
 
     /** Reverts {@link #place} within its transaction. */
     void unlink() {
         TypeNode type = parentType();
-        type.clearMarkers();
         if (left != null) {
             left.right = right;
         } else if (key == null) {
@@ -419,27 +408,21 @@ final class Item extends Struct {
         }
         if (right != null) {
             right.left = left;
-        } else if (key != null && left != null) {
-            type.entries().put(key, left);
         } else if (key != null) {
-            type.entries().remove(key);
+            type.entry(key, left);
         }
-        if (key == null && isVisible()) {
-            type.length -= length;
+        if (key == null) {
+            type.unlinked(this);
         }
         type.forgetOldest();
     }
 
     /** Splits the item, and returns the part from {@code at} onwards. The caller must add that part to the store. */
     Item split(Transaction transaction, long at) {
+        TypeNode type = parentType();
+        content = content.mutable();
         Item rest = new Item(
-                client,
-                clock + at,
-                new StructId(client, clock + at - 1),
-                rightOrigin(),
-                parent,
-                key,
-                content.split(at));
+                client, clock + at, new StructId(client, clock + at - 1), rightOrigin(), type, key, content.split(at));
         length = at;
         rest.left = this;
         rest.right = right;
@@ -453,7 +436,10 @@ final class Item extends Struct {
         if (rest.right != null) {
             rest.right.left = rest;
         } else if (key != null) {
-            parentType().entries().put(key, rest);
+            type.entry(key, rest);
+        }
+        if (key == null) {
+            type.split(this, rest);
         }
         transaction.split(rest);
         return rest;
@@ -504,9 +490,6 @@ final class Item extends Struct {
         Item item = (Item) next;
         content = content.mutable();
         content.merge(item.content);
-        if (item.marked) {
-            parentType().merged(this, item);
-        }
         if (item.keep) {
             keep = true;
         }
@@ -514,9 +497,12 @@ final class Item extends Struct {
         if (right != null) {
             right.left = this;
         } else if (key != null && parentType().entry(key) == item) {
-            parentType().entries().put(key, this);
+            parentType().entry(key, this);
         }
         length += item.length;
+        if (key == null) {
+            parentType().merged(this, item);
+        }
     }
 
     /** Garbage-collects the content. */
@@ -526,7 +512,7 @@ final class Item extends Struct {
         if (withItsType) {
             client.replace(client.find(clock), new GcStruct(client, clock, length));
         } else {
-            content = new ItemContent.Deleted(length);
+            content = ItemContent.Deleted.of(length);
         }
     }
 
@@ -554,19 +540,15 @@ final class Item extends Struct {
     }
 
     private void writeParent(StructWriter out) {
-        ItemParent holder = parent instanceof TypeNode type ? type.identity() : parent;
-        switch (holder) {
-            case ItemParent.Root(String name) -> {
-                out.root(true);
-                out.string(name);
-            }
-            case StructId(ClientStructs of, long at) -> {
-                out.root(false);
-                out.left(of.id, at);
-            }
-            case TypeNode unresolved ->
-                throw new IllegalStateException("a nested shared type has no id, because it is not part of a document");
-            case null -> throw new IllegalStateException("a document item has no parent type");
+        ItemParent holder = container() instanceof TypeNode type ? type.identity() : parent;
+        if (holder instanceof ItemParent.Root(String name)) {
+            out.root(true);
+            out.string(name);
+        } else if (holder instanceof StructId(ClientStructs of, long at)) {
+            out.root(false);
+            out.left(of.id, at);
+        } else {
+            throw new IllegalStateException("a document item has no parent type");
         }
     }
 
@@ -574,6 +556,6 @@ final class Item extends Struct {
     Item without(long first) {
         ItemContent rest = content.copy().split(first);
         return new Item(
-                client, clock + first, new StructId(client, clock + first - 1), rightOrigin(), parent, key, rest);
+                client, clock + first, new StructId(client, clock + first - 1), rightOrigin(), container(), key, rest);
     }
 }

@@ -30,7 +30,7 @@ abstract sealed class ItemContent
         return true;
     }
 
-    /** Removes the units from {@code at} onwards, and returns them as new content. */
+    /** Removes the units from {@code at} onwards, and returns them as new content. This instance must be {@link #mutable}. */
     ItemContent split(long at) {
         throw new IllegalStateException("document content of length 1 cannot be split");
     }
@@ -84,10 +84,28 @@ abstract sealed class ItemContent
 
     /** A run of deleted units, of which only the length remains. */
     static final class Deleted extends ItemContent {
+        /** Shared instances by length, because about half of a text's items are short deleted runs. */
+        private static final Deleted[] SHORT = new Deleted[128];
+
+        static {
+            for (int i = 0; i < SHORT.length; i++) {
+                SHORT[i] = new Deleted(i);
+            }
+        }
+
         private long length;
 
-        Deleted(long length) {
+        private Deleted(long length) {
             this.length = length;
+        }
+
+        static Deleted of(long length) {
+            return length >= 0 && length < SHORT.length ? SHORT[(int) length] : new Deleted(length);
+        }
+
+        @Override
+        ItemContent mutable() {
+            return length < SHORT.length && SHORT[(int) length] == this ? copy() : this;
         }
 
         @Override
@@ -107,7 +125,7 @@ abstract sealed class ItemContent
 
         @Override
         ItemContent split(long at) {
-            Deleted right = new Deleted(length - at);
+            Deleted right = of(length - at);
             length = at;
             return right;
         }
@@ -125,7 +143,7 @@ abstract sealed class ItemContent
         @Override
         void onIntegrated(Transaction transaction, Item item) {
             transaction.deleted(item);
-            item.markDeleted();
+            item.toggleDeleted();
         }
 
         @Override
@@ -457,11 +475,6 @@ abstract sealed class ItemContent
         @Override
         boolean isCountable() {
             return false;
-        }
-
-        @Override
-        void onIntegrated(Transaction transaction, Item item) {
-            item.parentType().markFormatted();
         }
 
         @Override

@@ -24,12 +24,10 @@ final class LocalValues {
 
     /** Converts the value of a map entry or an attribute. */
     static @Nullable Object entry(@Nullable Object given) {
-        return switch (given) {
-            case SharedType type -> type;
-            case SubDocument document ->
-                new SubDocument(string(document.guid()), fields(Values.of(document.options())));
-            case null, default -> Values.of(given);
-        };
+        if (given instanceof SubDocument document) {
+            return new SubDocument(string(document.guid()), fields(Values.of(document.options())));
+        }
+        return given instanceof SharedType ? given : Values.of(given);
     }
 
     /** Converts the elements of a shared array. */

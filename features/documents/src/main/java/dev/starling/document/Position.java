@@ -49,14 +49,13 @@ public final class Position {
         long side = left ? -1 : 0;
         if (left ? index > 0 && node.length > 0 : index < node.length) {
             long unit = Math.min(left ? index - 1 : index, node.length - 1);
-            SearchMarkers.Marker place = node.unit(unit);
+            ListSearch.Place place = ListSearch.unit(node, unit);
             return new Position(true, place.item().client.id, place.item().clock + unit - place.before(), null, side);
         }
-        return switch (node.identity()) {
-            case ItemParent.Root(String name) -> new Position(false, 0, 0, name, side);
-            case StructId(ClientStructs holder, long at) -> new Position(false, holder.id, at, null, side);
-            case TypeNode node2 -> throw new IllegalStateException("no identity");
-        };
+        Item holder = node.holder();
+        return holder == null
+                ? new Position(false, 0, 0, node.name, side)
+                : new Position(false, holder.client.id, holder.clock, null, side);
     }
 
     /** Encodes the position as a relative position of Yjs. */
@@ -116,10 +115,7 @@ public final class Position {
         TypeNode type = item.parentType();
         long index = 0;
         if (!type.isDeleted()) {
-            index = item.isVisible() ? found.unit() + (side < 0 ? 1 : 0) : 0;
-            for (Item before = item.left; before != null; before = before.left) {
-                index += before.isVisible() ? before.length : 0;
-            }
+            index = ListSearch.unitsBefore(item) + (item.isVisible() ? found.unit() + (side < 0 ? 1 : 0) : 0);
         }
         return Optional.of(new Location(type.view(), (int) index));
     }

@@ -14,15 +14,15 @@ final class Rollback {
     final Map<ClientStructs, Long> firstClocks = new LinkedHashMap<>();
 
     final DeleteSet deleted;
-    /** The steps that revert the transaction's records for observers, oldest first. */
-    final List<Runnable> records = new ArrayList<>(0);
 
     /** The number of steps for {@link Transaction#onRollback} that the transaction had before. */
     final int revertsBefore;
 
     final int splitsBefore;
+    final int changedBefore;
 
-    Rollback(DeleteSet deleted, int revertsBefore, int splitsBefore) {
+    Rollback(DeleteSet deleted, int revertsBefore, int splitsBefore, int changedBefore) {
+        this.changedBefore = changedBefore;
         this.splitsBefore = splitsBefore;
         this.revertsBefore = revertsBefore;
         this.deleted = deleted;
@@ -32,7 +32,6 @@ final class Rollback {
     void addAll(Rollback inner) {
         inner.firstClocks.forEach(firstClocks::putIfAbsent);
         deleted.addAll(inner.deleted);
-        records.addAll(inner.records);
     }
 
     void revert(StructStore store) {
@@ -53,9 +52,8 @@ final class Rollback {
         for (ClientStructs client : deleted.clients()) {
             deleted.forEachStruct(client, struct -> {
                 store.removeDeleted(struct);
-                ((Item) struct).undelete();
+                ((Item) struct).toggleDeleted();
             });
         }
-        records.reversed().forEach(Runnable::run);
     }
 }

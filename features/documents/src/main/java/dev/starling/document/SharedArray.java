@@ -38,7 +38,7 @@ public final class SharedArray extends SharedType {
             throw new IndexOutOfBoundsException(
                     "index " + index + " is out of bounds for a list of " + node.length + " elements");
         }
-        SearchMarkers.Marker place = node.unit(index);
+        ListSearch.Place place = ListSearch.unit(node, index);
         return place.item().content.value(index - place.before());
     }
 

@@ -68,9 +68,9 @@ public final class SharedMap extends SharedType {
         edit(transaction -> toMap().keySet().forEach(key -> CollectionEdits.remove(transaction, node, key)));
     }
 
-    /** Returns the number of entries. This takes linear time. */
+    /** Returns the number of entries. */
     public int size() {
-        return toMap().size();
+        return node.entryCount();
     }
 
     /** Returns a snapshot, which the caller may change without affecting the document. Lists and maps within it are unmodifiable. */

@@ -54,10 +54,8 @@ public final class SharedText extends SharedType {
      */
     public void insert(int index, String text) {
         if (!text.isEmpty()) {
-            change(transaction -> {
-                TextCursor cursor = TextCursor.at(transaction, node, index);
-                cursor.insert(ItemContent.Text.of(LocalValues.string(text)), TextAttributes.copy(cursor.attributes()));
-            });
+            change(transaction ->
+                    TextCursor.at(transaction, node, index).insert(ItemContent.Text.of(LocalValues.string(text))));
         }
     }
 

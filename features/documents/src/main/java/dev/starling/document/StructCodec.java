@@ -95,7 +95,7 @@ final class StructCodec {
 
     private static ItemContent content(int ref, StructReader in) {
         return switch (ref) {
-            case 1 -> new ItemContent.Deleted(in.length());
+            case 1 -> ItemContent.Deleted.of(in.length());
             case 2 -> {
                 List<@Nullable Object> values = new ArrayList<>();
                 for (long left = in.length(); left > 0; left--) {

@@ -3,7 +3,7 @@ package dev.starling.document;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,9 +29,7 @@ final class StructIntegrator {
     private final Transaction transaction;
     private final Deque<Struct> blocked = new ArrayDeque<>(0);
     private final TreeMap<ClientStructs, StructQueue> queues = new TreeMap<>(StructStore.HIGHEST_FIRST);
-    private final Map<ClientStructs, List<Struct>> deferred = new HashMap<>();
-    /** The lowest missing clock of each client. */
-    private final Map<ClientStructs, Long> missing = new HashMap<>();
+    private final Map<ClientStructs, List<Struct>> deferred = new LinkedHashMap<>();
 
     private StructIntegrator(Transaction transaction, Map<ClientStructs, List<Struct>> structs) {
         this.transaction = transaction;
@@ -40,19 +38,14 @@ final class StructIntegrator {
         }
     }
 
-    /**
-     * The structs that cannot be integrated yet.
-     *
-     * @param missing the lowest clock that is needed from each client
-     */
-    record Waiting(Map<ClientStructs, List<Struct>> structs, Map<ClientStructs, Long> missing) {}
-
-    static Waiting integrate(Transaction transaction, Map<ClientStructs, List<Struct>> structs) {
+    /** Returns the structs that cannot be integrated yet. */
+    static Map<ClientStructs, List<Struct>> integrate(
+            Transaction transaction, Map<ClientStructs, List<Struct>> structs) {
         StructIntegrator arrivals = new StructIntegrator(transaction, structs);
         while (!arrivals.queues.isEmpty()) {
             arrivals.integrate(arrivals.queues.firstKey());
         }
-        return new Waiting(arrivals.deferred, arrivals.missing);
+        return arrivals.deferred;
     }
 
     /** Integrates one client's structs, and the structs of other clients on which they depend. */
@@ -75,7 +68,6 @@ final class StructIntegrator {
             blocked.push(current);
             Struct first = needed == current.client ? null : take(needed);
             if (first == null) {
-                missing.merge(needed, needed == current.client ? current.clock - 1 : needed.nextClock(), Math::min);
                 blocked.forEach(this::defer);
                 blocked.clear();
             }
@@ -96,9 +88,10 @@ final class StructIntegrator {
         if (struct.clock > struct.client.nextClock()) {
             return struct.client;
         }
-        return struct instanceof Item item && struct.end() > struct.client.nextClock()
+        StructId missing = struct instanceof Item item && struct.end() > struct.client.nextClock()
                 ? item.missingDependency()
                 : null;
+        return missing == null ? null : missing.client();
     }
 
     /** Takes a client's next struct, and removes its queue when it is exhausted. */

@@ -4,8 +4,10 @@ import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.IdRanges;
 import dev.starling.internal.documents.wire.ByteReader;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,8 @@ final class StructStore {
     /** The id of the item that replaced each restored item. */
     private final IdentityHashMap<Item, StructId> redone = new IdentityHashMap<>(0);
 
+    private final Deque<ClientStructs> advanced = new ArrayDeque<>(1);
+
     // The fields of the digest, which each change updates in constant time.
     private long writtenSum;
     private long deletedSum;
@@ -45,6 +49,23 @@ final class StructStore {
 
     void addWeight(long more) {
         weight += more;
+    }
+
+    /** Queues a client that has new structs, so that only what waits for it needs to be examined. */
+    void advanced(ClientStructs client) {
+        if (!client.queued) {
+            client.queued = true;
+            advanced.add(client);
+        }
+    }
+
+    @Nullable
+    ClientStructs nextAdvanced() {
+        ClientStructs client = advanced.poll();
+        if (client != null) {
+            client.queued = false;
+        }
+        return client;
     }
 
     void addWritten(Struct struct) {

@@ -15,7 +15,12 @@ final class TextCursor {
     private @Nullable Item left;
     private @Nullable Item right;
     private long index;
-    private final Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
+
+    /** The attributes at the cursor, or null until they are needed. Most edits are not beside a marker, and do not need them. */
+    private @Nullable Map<String, @Nullable Object> attributes;
+
+    /** Whether a deletion has removed markers. As in Yjs, the cursor's attributes may then have another order than those of the text. */
+    private boolean removedMarkers;
 
     /** Creates a cursor at the start of the text. */
     TextCursor(Transaction transaction, TypeNode text) {
@@ -24,29 +29,27 @@ final class TextCursor {
         right = text.first;
     }
 
-    /** Returns a cursor at an index, or at the end if the text is shorter. */
+    /** Returns a cursor directly after the unit before an index, or at the end if the text is shorter. */
     static TextCursor at(Transaction transaction, TypeNode text, long index) {
         TextCursor cursor = new TextCursor(transaction, text);
-        if (!text.isFormatted() && text.length > 0) {
-            // Start directly before the unit, which avoids scanning the deleted items before it.
-            SearchMarkers.Marker place = text.unit(Math.min(index, text.length - 1));
-            cursor.left = place.item().left;
-            cursor.right = place.item();
-            cursor.index = place.before();
+        if (index > text.length) {
+            cursor.left = ListSearch.last(text);
+            cursor.right = null;
+            cursor.index = text.length;
+        } else if (index > 0) {
+            cursor.jump(index);
         }
-        cursor.move(index - cursor.index);
         return cursor;
     }
 
-    private void move(long units) {
-        long left = units;
-        while (right != null && left > 0) {
-            if (right.isVisible()) {
-                cutRight(left);
-                left -= right.length;
-            }
-            forward();
-        }
+    private void jump(long target) {
+        ListSearch.Place place = ListSearch.unit(text, target - 1);
+        right = place.item();
+        cutRight(target - place.before());
+        left = place.item();
+        right = left.right;
+        index = target;
+        attributes = null;
     }
 
     /** Splits the item to the right if it is longer than {@code units}. */
@@ -62,17 +65,29 @@ final class TextCursor {
             throw new IllegalStateException("the cursor is at the end of the text");
         }
         if (!item.isDeleted()) {
-            if (item.content instanceof ItemContent.Format format) {
-                TextAttributes.apply(attributes, format);
-            } else {
+            if (!(item.content instanceof ItemContent.Format format)) {
                 index += item.length;
+            } else if (attributes != null) {
+                TextAttributes.apply(attributes, format);
             }
         }
         left = item;
         right = item.right;
     }
 
-    Map<String, @Nullable Object> attributes() {
+    /** Moves past deleted items, and returns the marker that follows them, if any. */
+    private ItemContent.@Nullable Format skipDeleted() {
+        if (right != null && right.isDeleted()) {
+            right = ListSearch.liveFrom(right);
+            left = right == null ? ListSearch.last(text) : right.left;
+        }
+        return right != null && right.content instanceof ItemContent.Format format ? format : null;
+    }
+
+    private Map<String, @Nullable Object> attributes() {
+        if (attributes == null) {
+            attributes = ListSearch.attributesAfter(left);
+        }
         return attributes;
     }
 
@@ -80,46 +95,38 @@ final class TextCursor {
         return right == null;
     }
 
-    private Item put(ItemContent content) {
+    private void put(ItemContent content) {
         Item item = new Item(transaction, left, right, text, null, content);
         item.integrate(transaction, 0);
         right = item;
-        return item;
+        forward();
+    }
+
+    /** Inserts content with the attributes at the cursor. */
+    void insert(ItemContent content) {
+        if (skipDeleted() != null) {
+            skipRedundant(attributes());
+        }
+        put(content);
     }
 
     /** Inserts content with exactly these attributes. Other current attributes are ended before it. */
     void insert(ItemContent content, Map<String, @Nullable Object> formats) {
-        if (formats.isEmpty() && !text.isFormatted()) {
-            skipRedundant(formats);
-            putUnits(content);
-            skipRedundant(formats);
-            return;
-        }
         Map<String, @Nullable Object> wanted = new LinkedHashMap<>(formats);
-        attributes.keySet().forEach(key -> {
-            if (!wanted.containsKey(key)) {
-                wanted.put(key, null);
-            }
-        });
+        for (String key : attributes().keySet()) {
+            wanted.putIfAbsent(key, null);
+        }
         skipRedundant(wanted);
         Map<String, @Nullable Object> before = begin(wanted);
-        putUnits(content);
-        end(before);
-    }
-
-    private void putUnits(ItemContent content) {
-        long length = content.length();
         put(content);
-        text.moved(index, length);
-        forward();
+        end(before);
     }
 
     /** Skips deleted items, and markers that already set the wanted values. */
     private void skipRedundant(Map<String, @Nullable Object> wanted) {
-        while (right != null
-                && (right.isDeleted()
-                        || (right.content instanceof ItemContent.Format format
-                                && TextAttributes.same(wanted.get(format.key), format.value)))) {
+        for (ItemContent.Format format = skipDeleted();
+                format != null && TextAttributes.same(wanted.get(format.key), format.value);
+                format = skipDeleted()) {
             forward();
         }
     }
@@ -128,11 +135,10 @@ final class TextCursor {
     private Map<String, @Nullable Object> begin(Map<String, @Nullable Object> wanted) {
         Map<String, @Nullable Object> before = new LinkedHashMap<>();
         wanted.forEach((key, value) -> {
-            Object now = attributes.get(key);
+            Object now = attributes().get(key);
             if (!TextAttributes.same(now, value)) {
                 before.put(key, now);
                 put(new ItemContent.Format(key, value));
-                forward();
             }
         });
         return before;
@@ -140,26 +146,24 @@ final class TextCursor {
 
     /** Restores the previous attribute values, unless markers here already do so. */
     private void end(Map<String, @Nullable Object> before) {
-        while (right != null) {
-            if (right.isDeleted()) {
-                forward();
-            } else if (right.content instanceof ItemContent.Format format
-                    && before.containsKey(format.key)
-                    && TextAttributes.same(before.get(format.key), format.value)) {
-                before.remove(format.key);
-                forward();
-            } else {
-                break;
-            }
-        }
-        before.forEach((key, value) -> {
-            put(new ItemContent.Format(key, value));
+        for (ItemContent.Format format = skipDeleted();
+                format != null
+                        && before.containsKey(format.key)
+                        && TextAttributes.same(before.get(format.key), format.value);
+                format = skipDeleted()) {
+            before.remove(format.key);
             forward();
-        });
+        }
+        before.forEach((key, value) -> put(new ItemContent.Format(key, value)));
     }
 
     /** Sets attributes on {@code units} units. Beyond the end of the text, it appends line breaks. */
     void format(long units, Map<String, @Nullable Object> formats) {
+        if (formats.isEmpty() && !removedMarkers && units > 0 && units <= text.length - index) {
+            jump(index + units);
+            skipDeleted();
+            return;
+        }
         skipRedundant(formats);
         Map<String, @Nullable Object> before = begin(formats);
         long rest = units;
@@ -167,7 +171,7 @@ final class TextCursor {
                 && (rest > 0
                         || (!before.isEmpty() && (right.isDeleted() || right.content instanceof ItemContent.Format)))) {
             if (right.isDeleted()) {
-                forward();
+                skipDeleted();
                 continue;
             }
             if (right.content instanceof ItemContent.Format format) {
@@ -189,18 +193,22 @@ final class TextCursor {
             forward();
         }
         if (rest > 0) {
-            putUnits(ItemContent.Text.of("\n".repeat((int) rest)));
+            put(ItemContent.Text.of("\n".repeat((int) rest)));
         }
         end(before);
     }
 
     /** Deletes up to {@code units} units, and the markers that become redundant. */
     void delete(long units) {
-        Map<String, @Nullable Object> formatsBefore = TextAttributes.copy(attributes);
+        Map<String, @Nullable Object> known = attributes == null ? null : TextAttributes.copy(attributes);
+        Item start = left;
         Item first = right;
-        long at = index;
         long rest = units;
         while (rest > 0 && right != null) {
+            if (right.isDeleted()) {
+                skipDeleted();
+                continue;
+            }
             if (right.isVisible()) {
                 cutRight(rest);
                 rest -= right.length;
@@ -208,10 +216,10 @@ final class TextCursor {
             }
             forward();
         }
-        if (first != null && text.isFormatted()) {
-            removeRedundantMarkers(first, formatsBefore);
+        Item live = text.mayHaveMarkers() ? ListSearch.liveFrom(first) : null;
+        if (live != null && live.isMarker()) {
+            removeRedundantMarkers(live, known == null ? ListSearch.attributesAfter(start) : known);
         }
-        text.moved(at, rest - units);
     }
 
     /**
@@ -219,32 +227,32 @@ final class TextCursor {
      * it changes the value.
      */
     private void removeRedundantMarkers(Item first, Map<String, @Nullable Object> formatsBefore) {
+        Map<String, @Nullable Object> current = attributes();
         Map<String, ItemContent.Format> last = new HashMap<>(0);
-        for (Item item = first; item != null && !item.isVisible(); item = item.right) {
-            if (!item.isDeleted() && item.content instanceof ItemContent.Format format) {
-                last.put(format.key, format);
-            }
+        for (Item item = first; item != null && item.isMarker(); item = ListSearch.liveFrom(item.right)) {
+            ItemContent.Format format = (ItemContent.Format) item.content;
+            last.put(format.key, format);
         }
+        Item firstBehind = ListSearch.liveFrom(right);
         boolean behind = false;
-        for (Item item = first; item != null && !item.isVisible(); item = item.right) {
-            behind |= item == right;
-            if (item.isDeleted() || !(item.content instanceof ItemContent.Format format)) {
-                continue;
-            }
+        for (Item item = first; item != null && item.isMarker(); item = ListSearch.liveFrom(item.right)) {
+            behind |= item == firstBehind;
+            ItemContent.Format format = (ItemContent.Format) item.content;
             Object before = formatsBefore.get(format.key);
             if (last.get(format.key) != format || TextAttributes.identical(before, format.value)) {
                 item.delete(transaction);
+                removedMarkers = true;
                 if (!behind
-                        && TextAttributes.identical(attributes.get(format.key), format.value)
+                        && TextAttributes.identical(current.get(format.key), format.value)
                         && !TextAttributes.identical(before, format.value)) {
                     if (before == null) {
-                        attributes.remove(format.key);
+                        current.remove(format.key);
                     } else {
-                        attributes.put(format.key, before);
+                        current.put(format.key, before);
                     }
                 }
             } else if (!behind) {
-                TextAttributes.apply(attributes, format);
+                TextAttributes.apply(current, format);
             }
         }
     }

@@ -105,7 +105,7 @@ final class Tombstones {
     private Update replacement(Update withdrawn, List<Struct> original) {
         List<Struct> row = original.stream()
                 .map(struct -> struct instanceof Item item && needed.contains(item)
-                        ? item.slice(0, new ItemContent.Deleted(item.length))
+                        ? item.slice(0, ItemContent.Deleted.of(item.length))
                         : new GcStruct(struct.client, struct.clock, struct.length))
                 .toList();
         Map<ClientStructs, List<Struct>> byClient = row.isEmpty() ? Map.of() : Map.of(row.getFirst().client, row);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A group of changes. Observers receive them together, and other replicas receive them as one update. */
@@ -70,12 +71,15 @@ final class Transaction {
     private boolean deletedContent;
 
     private final DeleteSet deleted = new DeleteSet();
-    private final List<ClockAdvance> grown = new ArrayList<>(1);
-    private final List<Item> split = new ArrayList<>(0);
+
+    // Most transactions are one keystroke, so each collection is created for its first element.
+    private List<ClockAdvance> grown = List.of();
+    private List<Item> split = List.of();
     /** The indices in {@code split} that stem from {@link #mayMerge}. */
-    private final BitSet notSplit = new BitSet(0);
-    /** The changed keys of each type. A null key stands for the type's list. */
-    private final Map<TypeNode, Set<@Nullable String>> changed = new LinkedHashMap<>();
+    private @Nullable BitSet notSplit;
+
+    /** The changed entries, and an item of each run of changes to one list. They are grouped only if there is an observer. */
+    private List<Item> changed = List.of();
 
     /** The last type whose list was recorded in {@code changed}. */
     private @Nullable TypeNode lastList;
@@ -84,9 +88,9 @@ final class Transaction {
     private @Nullable Rollback nested;
 
     /** The steps that revert changes outside the struct store, oldest first. */
-    private final List<Runnable> reverts = new ArrayList<>(0);
+    private List<Runnable> reverts = List.of();
 
-    private final List<byte[]> held = new ArrayList<>(0);
+    private List<byte[]> held = List.of();
     private @Nullable Cut cut;
     private boolean finished;
     private long addedWeight;
@@ -97,14 +101,19 @@ final class Transaction {
     /** Whether an update was applied, which may have changed the document's pending updates. */
     boolean hasAppliedUpdate;
 
-    private final Set<SubDocument> added = new LinkedHashSet<>(0);
-    private final Set<SubDocument> removed = new LinkedHashSet<>(0);
+    private Document.@Nullable SubDocuments subDocuments;
 
     Transaction(Document document, long number, @Nullable Object origin, boolean local) {
         this.number = number;
         this.document = document;
         this.origin = origin;
         this.local = local;
+    }
+
+    private static <T> List<T> with(List<T> list, T element) {
+        List<T> all = list.isEmpty() ? new ArrayList<>(2) : list;
+        all.add(element);
+        return all;
     }
 
     Document document() {
@@ -128,11 +137,12 @@ final class Transaction {
     void append(Struct struct) {
         ClockAdvance first = struct.client.append(struct, this);
         if (first != null) {
-            grown.add(first);
+            grown = with(grown, first);
         }
         if (nested != null) {
             nested.firstClocks.putIfAbsent(struct.client, struct.clock);
         }
+        document.store().advanced(struct.client);
         long weight = struct.weight();
         addedWeight += weight;
         document.store().addWeight(weight);
@@ -170,8 +180,8 @@ final class Transaction {
 
     /** Records an update that the document has held back. */
     void held(byte[] update) {
-        held.add(update);
-        onRollback(held::removeLast);
+        held = with(held, update);
+        onRollback(() -> held.removeLast());
     }
 
     List<byte[]> held() {
@@ -181,7 +191,7 @@ final class Transaction {
     /** Adds a step that runs if the present edit fails, before its structs are removed. */
     void onRollback(Runnable revert) {
         if (!finished) {
-            reverts.add(revert);
+            reverts = with(reverts, revert);
         }
     }
 
@@ -189,10 +199,15 @@ final class Transaction {
         return finished;
     }
 
+    /** Returns whether no later transaction has begun. */
+    boolean isLatest() {
+        return document.nextTransaction() == number + 1;
+    }
+
     /** Ends the edits. A transaction that consists only of an undo gets the origin of that. */
     void finish() {
         finished = true;
-        reverts.clear();
+        reverts = List.of();
         if (cut != null && cut.origins.size() == 1 && lastSection().isEmpty()) {
             origin = cut.origins.iterator().next();
         }
@@ -238,7 +253,7 @@ final class Transaction {
     @Nullable
     Rollback beginNested() {
         Rollback outer = nested;
-        nested = new Rollback(new DeleteSet(), reverts.size(), split.size());
+        nested = new Rollback(new DeleteSet(), reverts.size(), split.size(), changed.size());
         return outer;
     }
 
@@ -255,12 +270,9 @@ final class Transaction {
 
     /** Reverts all changes. The transaction must still be ended. */
     void rollBack() {
-        Rollback all = new Rollback(deleted, 0, 0);
+        Rollback all = new Rollback(deleted, 0, 0, 0);
         grown.forEach(growth -> all.firstClocks.put(growth.client, growth.before));
         revert(all);
-        changed.clear();
-        added.clear();
-        removed.clear();
     }
 
     private void revert(Rollback changes) {
@@ -277,17 +289,19 @@ final class Transaction {
         // What an undo deletes depends on the bounds of items, as in Yjs.
         while (split.size() > changes.splitsBefore) {
             Item rest = split.removeLast();
-            if (!notSplit.get(split.size()) && rest.clock < rest.client.nextClock()) {
+            if (notSplit != null && notSplit.get(split.size())) {
+                notSplit.clear(split.size());
+            } else if (rest.clock < rest.client.nextClock()) {
                 rest.client.revertSplit(rest, document.store());
             }
-            notSplit.clear(split.size());
+        }
+        while (changed.size() > changes.changedBefore) {
+            changed.removeLast();
         }
         lastList = null;
-        for (ClockAdvance growth : List.copyOf(grown)) {
-            if (growth.client.nextClock() == growth.before) {
-                growth.client.forgetNewestTransaction();
-                grown.remove(growth);
-            }
+        // Only the newest records can have lost all their structs.
+        while (!grown.isEmpty() && grown.getLast().client.nextClock() == grown.getLast().before) {
+            grown.removeLast().client.forgetNewestTransaction();
         }
     }
 
@@ -301,69 +315,85 @@ final class Transaction {
 
     /** Records a split, whose parts the cleanup may merge again. */
     void split(Item rest) {
-        split.add(rest);
+        split = with(split, rest);
     }
 
     /** Records an item that was not split, but that the cleanup may merge all the same. */
     void mayMerge(Item item) {
+        if (notSplit == null) {
+            notSplit = new BitSet();
+        }
         notSplit.set(split.size());
-        split.add(item);
+        split = with(split, item);
     }
 
     List<Item> split() {
         return split;
     }
 
-    /** Records a change, unless the type itself was added or deleted in this transaction. */
-    void changed(TypeNode type, @Nullable String key) {
-        if (key == null && type == lastList) {
+    /** Records that an item was inserted or deleted, unless its type was itself added or deleted in this transaction. */
+    void changed(Item item) {
+        TypeNode type = item.parentType();
+        if (item.key == null && type == lastList) {
             return;
         }
         Item holder = type.holder();
         if (holder == null || (holder.clock < holder.client.before(this) && !holder.isDeleted())) {
-            Set<@Nullable String> keys = changed.computeIfAbsent(type, any -> new LinkedHashSet<>());
-            if (keys.add(key) && nested != null) {
-                nested.records.add(() -> {
-                    keys.remove(key);
-                    if (keys.isEmpty()) {
-                        changed.remove(type);
-                    }
-                });
-            }
-            lastList = key == null ? type : lastList;
+            changed = with(changed, item);
+            lastList = item.key == null ? type : lastList;
         }
     }
 
-    void forget(TypeNode type) {
-        Set<@Nullable String> keys = changed.remove(type);
-        if (keys != null && nested != null) {
-            nested.records.add(() -> changed.put(type, keys));
-        }
-    }
-
+    /** Returns the changed keys of each type, in the order of the first changes. A null key stands for the type's list. */
     Map<TypeNode, Set<@Nullable String>> changed() {
-        return changed;
+        Map<TypeNode, Set<@Nullable String>> keys = new LinkedHashMap<>();
+        for (Item item : changed) {
+            keys.computeIfAbsent(item.parentType(), any -> new LinkedHashSet<>())
+                    .add(item.key);
+        }
+        return keys;
+    }
+
+    /** Returns whether the transaction has changed one of some types, and has not deleted that afterwards. */
+    boolean hasChanged(Predicate<TypeNode> types) {
+        for (Item item : changed) {
+            Item holder = item.parentType().holder();
+            if (types.test(item.parentType()) && (holder == null || !holder.isDeleted() || !deletes(holder))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Document.SubDocuments changeSubDocuments() {
+        if (subDocuments == null) {
+            subDocuments = new Document.SubDocuments(new LinkedHashSet<>(), new LinkedHashSet<>());
+        }
+        return subDocuments;
     }
 
     void added(SubDocument document) {
-        if (added.add(document) && nested != null) {
-            nested.records.add(() -> added.remove(document));
+        Set<SubDocument> added = changeSubDocuments().added();
+        if (added.add(document)) {
+            onRollback(() -> added.remove(document));
         }
     }
 
     void removed(SubDocument document) {
-        boolean wasNew = added.remove(document);
-        if ((wasNew || removed.add(document)) && nested != null) {
-            nested.records.add(wasNew ? () -> added.add(document) : () -> removed.remove(document));
+        Document.SubDocuments all = changeSubDocuments();
+        if (all.added().remove(document)) {
+            onRollback(() -> all.added().add(document));
+        } else if (all.removed().add(document)) {
+            onRollback(() -> all.removed().remove(document));
         }
     }
 
-    Set<SubDocument> added() {
-        return added;
-    }
-
-    Set<SubDocument> removed() {
-        return removed;
+    /** Returns the subdocuments that were added and removed, or null if there are none. */
+    Document.@Nullable SubDocuments subDocuments() {
+        Document.SubDocuments all = subDocuments;
+        return all == null || (all.added().isEmpty() && all.removed().isEmpty())
+                ? null
+                : new Document.SubDocuments(Set.copyOf(all.added()), Set.copyOf(all.removed()));
     }
 
     boolean hasContent() {
@@ -414,7 +444,8 @@ final class Transaction {
                 i -= client.mergeToLeft(i, store);
             }
         }
-        for (Item rest : split.reversed()) {
+        for (int i = split.size() - 1; i >= 0; i--) {
+            Item rest = split.get(i);
             ClientStructs client = rest.client;
             int index = client.find(rest.clock);
             if (index + 1 < client.size() && client.mergeToLeft(index + 1, store) > 1) {

@@ -43,6 +43,9 @@ final class TypeNode implements ItemParent {
     /** The nesting limit, which is needed because types are read and deleted recursively. */
     static final int DEPTH_MAX = 200;
 
+    /** A list with more items gets a tree when it is first searched. */
+    static final int SCANNED_ITEMS_MAX = 32;
+
     private static final int WEIGHT = 250;
 
     private Kind kind;
@@ -69,8 +72,13 @@ final class TypeNode implements ItemParent {
      */
     private @Nullable Item oldest;
 
-    private @Nullable SearchMarkers markers;
-    private boolean formatted;
+    /** The number of items in the list, including deleted ones. */
+    private int items;
+
+    /** The number of entries that are not deleted. */
+    private int entryCount;
+
+    private @Nullable ItemTree tree;
     private @Nullable List<Consumer<? super Change>> observers;
     private @Nullable List<Consumer<? super Change>> deepObservers;
     /** Edits that were made before the type was added to a document, and that run when it is integrated. */
@@ -83,6 +91,10 @@ final class TypeNode implements ItemParent {
 
     Kind kind() {
         return kind;
+    }
+
+    int depth() {
+        return depth;
     }
 
     boolean hasRoomForTypes() {
@@ -170,12 +182,20 @@ final class TypeNode implements ItemParent {
     }
 
     Map<String, Item> entries() {
-        Map<String, Item> present = entries;
-        if (present == null) {
-            present = new LinkedHashMap<>();
-            entries = present;
+        return entries == null ? Map.of() : entries;
+    }
+
+    int entryCount() {
+        return entryCount;
+    }
+
+    /** Sets the newest item of a key, or removes the key. */
+    void entry(String key, @Nullable Item newest) {
+        if (entries == null) {
+            entries = new LinkedHashMap<>();
         }
-        return present;
+        Item before = newest == null ? entries.remove(key) : entries.put(key, newest);
+        entryCount += (newest == null || newest.isDeleted() ? 0 : 1) - (before == null || before.isDeleted() ? 0 : 1);
     }
 
     @Nullable
@@ -183,58 +203,66 @@ final class TypeNode implements ItemParent {
         return entries == null ? null : entries.get(key);
     }
 
-    /** Returns the item that contains the unit at an index, and the number of units before that item. */
-    SearchMarkers.Marker unit(long index) {
-        SearchMarkers present = markers;
-        if (present == null) {
-            present = new SearchMarkers();
-            markers = present;
+    /** Returns the tree, which is built if necessary, or null if the list is short enough to be scanned. */
+    @Nullable
+    ItemTree tree() {
+        if (tree == null && items > SCANNED_ITEMS_MAX) {
+            tree = new ItemTree(this);
         }
-        return present.find(this, index);
+        return tree;
     }
 
-    /** Updates the search markers after an insertion at an index, or after a deletion if {@code count} is negative. */
-    void moved(long index, long count) {
-        if (markers != null && count > 0) {
-            markers.inserted(index, count);
-        } else if (markers != null) {
-            markers.deleted(index, -count);
-        }
+    boolean mayHaveMarkers() {
+        return tree == null || tree.root().markers > 0;
     }
 
-    /** Updates the search markers after a remote insertion or deletion, whose index is not known. */
-    void movedRemotely(Item item, long count) {
-        if (markers != null) {
-            long index = markers.index(item);
-            if (index < 0) {
-                markers.clear();
-            } else {
-                moved(index, count);
-            }
+    /** Takes note of an item that has been added to the list. */
+    void linked(Item item) {
+        items++;
+        length += item.units();
+        if (tree != null) {
+            tree.insert(item);
         }
     }
 
-    /** Discards the search markers after a change that they did not track. */
-    void clearMarkers() {
-        if (markers != null) {
-            markers.clear();
+    /** Takes note of an item that a rollback has removed from the list. */
+    void unlinked(Item item) {
+        items--;
+        length -= item.units();
+        if (tree != null) {
+            tree.remove(item);
+            tree = items == 0 ? null : tree;
         }
     }
 
-    /**
-     * Records that the text has formatting. An insertion must then scan all preceding items for the current attributes.
-     */
-    void markFormatted() {
-        formatted = true;
-    }
-
-    boolean isFormatted() {
-        return formatted;
+    void split(Item item, Item rest) {
+        items++;
+        if (tree != null) {
+            tree.resize(item);
+            tree.insert(rest);
+        }
     }
 
     void merged(Item into, Item gone) {
-        if (markers != null) {
-            markers.merged(into, gone);
+        items--;
+        if (tree != null) {
+            tree.remove(gone);
+            tree.resize(into);
+        }
+    }
+
+    /** Takes note of an item or an entry that has been deleted or restored. */
+    void toggled(Item item) {
+        int sign = item.isDeleted() ? -1 : 1;
+        if (item.key != null) {
+            entryCount += item.right == null ? sign : 0;
+        } else if (item.content.isCountable()) {
+            length += sign * item.length;
+            if (tree != null) {
+                tree.resize(item);
+            }
+        } else if (tree != null && item.content instanceof ItemContent.Format) {
+            item.leaf().addMarkers(sign);
         }
     }
 
@@ -272,7 +300,6 @@ final class TypeNode implements ItemParent {
         if (entries != null) {
             List.copyOf(entries.values()).forEach(item -> delete(item, transaction));
         }
-        transaction.forget(this);
     }
 
     private static void delete(Item item, Transaction transaction) {
@@ -290,6 +317,8 @@ final class TypeNode implements ItemParent {
             item.collect(true);
         }
         first = null;
+        items = 0;
+        tree = null;
         if (entries != null) {
             for (Item entry : entries.values()) {
                 for (Item item = entry; item != null; item = item.left) {

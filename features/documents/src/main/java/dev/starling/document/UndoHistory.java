@@ -197,7 +197,7 @@ public final class UndoHistory {
 
     private boolean concerns(Transaction.Section section) {
         // The transaction knows only the types that any of its sections has changed.
-        return section.transaction().changed().keySet().stream().anyMatch(this::concerns)
+        return section.transaction().hasChanged(this::concerns)
                 && (section.whole() || hasItemWithin(section.inserted()) || hasItemWithin(section.deleted()));
     }
 
@@ -259,7 +259,6 @@ public final class UndoHistory {
                 while (!changed && !stack.isEmpty()) {
                     changed = revert(pop(stack, transaction), transaction);
                 }
-                transaction.changed().keySet().forEach(TypeNode::clearMarkers);
                 return changed;
             });
         } finally {
@@ -297,7 +296,6 @@ public final class UndoHistory {
         // Nested items are deleted before their parents.
         for (Item item : toDelete.reversed()) {
             item.delete(transaction);
-            item.parentType().clearMarkers();
             changed = true;
         }
         return changed;
@@ -344,7 +342,6 @@ public final class UndoHistory {
             item.forgetRedone();
             document.store().redone().remove(item);
         });
-        type.clearMarkers();
         keep(again, true, transaction);
         again.integrate(transaction, 0);
         return again;

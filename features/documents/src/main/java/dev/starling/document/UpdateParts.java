@@ -129,7 +129,7 @@ final class UpdateParts implements PartSource {
 
     private static Struct slice(Struct struct, long offset, long bytesMax) {
         if (struct instanceof Item item && item.isDeleted()) {
-            return item.slice(offset, new ItemContent.Deleted(item.length - offset));
+            return item.slice(offset, ItemContent.Deleted.of(item.length - offset));
         }
         // Each item with a key replaces the previous one, so the parts of such an item would delete each other.
         if (struct instanceof Item item && item.content instanceof ArrayContent run && item.key == null) {

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** With enough items that places are remembered, thinned out and forgotten, an index still means what it means in a plain text or list. */
+/** With enough items for a tree of several levels, an index still means what it means in a plain text or list. */
 class LongTextTest {
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<Document> both = List.of(new Document(1), new Document(2));
 
     private Document whoseTurn(int edit) {
-        // One edit each, then more than the other one follows.
+        // They take turns at random, and later in long runs.
         return both.get(edit < 5000 ? random.nextInt(2) : edit / 500 % 2);
     }
 

@@ -92,6 +92,12 @@ public final class Values {
      * @throws IllegalArgumentException if the value has an unsupported type, or is a number that the wire format cannot carry exactly
      */
     public static @Nullable Object of(@Nullable Object given) {
+        if (given instanceof String text) {
+            return wellFormed(text);
+        }
+        if (given instanceof Integer whole) {
+            return whole.longValue();
+        }
         return given instanceof Long whole && whole.intValue() == whole.longValue() ? given : of(given, 0);
     }
 
