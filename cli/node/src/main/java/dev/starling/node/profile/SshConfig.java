@@ -154,7 +154,7 @@ public record SshConfig(UserFolders folders) {
                 .toList();
         String head = lines.contains(line) ? "" : line + "\n";
         String tail = lines.stream().skip(lines.lastIndexOf(line) + 1L).anyMatch(POSSIBLE_ALIAS.asPredicate())
-                ? "\n# This leads the aliases above to Starling's contacts.\nMatch all\n" + line + "\n"
+                ? "\n# This leads the aliases above to Starling's contacts.\nHost *\n" + line + "\n"
                 : "";
         if (head.isEmpty() && tail.isEmpty()) {
             return;

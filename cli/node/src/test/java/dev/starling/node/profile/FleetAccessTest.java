@@ -199,12 +199,12 @@ final class FleetAccessTest {
         ssh.install(own);
 
         assertThat(own).content().isEqualTo(installed);
-        assertThat(installed).startsWith(include + "Host n\n  hostname=NAS\n").endsWith("\nMatch all\n" + include);
+        assertThat(installed).startsWith(include + "Host n\n  hostname=NAS\n").endsWith("\nHost *\n" + include);
         assertThat(ssh.path()).content().contains("Match host nas\n").doesNotContain("Match final");
 
         Files.writeString(own, installed + "Include config.d/*\n");
         ssh.install(own);
-        assertThat(own).content().startsWith(installed + "Include config.d/*\n").endsWith("\nMatch all\n" + include);
+        assertThat(own).content().startsWith(installed + "Include config.d/*\n").endsWith("\nHost *\n" + include);
     }
 
     @Test
