@@ -6,11 +6,11 @@ run() { # run ARGUMENT…
   status=$?
 }
 
-signalled() { # signalled COMMAND… -- SIGNAL…: a command that gets them after its first line
+signalled() { # signalled COMMAND… -- SIGNAL…: a command whose stdin is an idle pipe, and that gets them after its first line
   "${bounded[@]}" python3 - "$ROOT/starling" "$@" >"$WORK/out" 2>"$WORK/err" <<'PY'
 import signal, subprocess, sys, time
 end = sys.argv.index("--")
-seed = subprocess.Popen(sys.argv[1:end], stdout=subprocess.PIPE)
+seed = subprocess.Popen(sys.argv[1:end], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 print(seed.stdout.readline().decode(), end="")
 for name in sys.argv[end + 1:]:
     seed.send_signal(getattr(signal, name))

@@ -1,10 +1,12 @@
 package dev.starling.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +18,20 @@ class BlockingTransferTest {
                 () -> data -> waits.get() < 2 ? 0 : data.position(3).position(), waits::incrementAndGet);
 
         assertThat(transfer.some(ByteBuffer.allocate(8))).isEqualTo(3);
+    }
+
+    @Test
+    void a_virtual_thread_never_waits_in_the_channel_and_gets_its_failure() {
+        BlockingTransfer transfer = new BlockingTransfer(
+                () -> _ -> {
+                    throw new IOException("virtual: " + Thread.currentThread().isVirtual());
+                },
+                () -> {});
+        FutureTask<Integer> task = new FutureTask<>(() -> transfer.some(ByteBuffer.allocate(8)));
+
+        Thread.ofVirtual().start(task);
+
+        assertThatThrownBy(task::get).cause().isInstanceOf(IOException.class).hasMessage("virtual: false");
     }
 
     @Test
