@@ -4,8 +4,6 @@ import dev.starling.internal.core.crypto.simulation.SimulationScope;
 
 /** Ed25519 signatures (RFC 8032) with raw 32-byte seeds and public keys. All methods are thread-safe. */
 public final class Ed25519 {
-    private static final FrequentSigners FREQUENT = new FrequentSigners();
-
     private Ed25519() {}
 
     /** Returns the 32-byte public key for a 32-byte seed. */
@@ -66,17 +64,9 @@ public final class Ed25519 {
         if (publicKey.length != 32 || signature.length != 64) {
             return false;
         }
-        if (SimulationScope.isActive()) {
-            return CurveCache.verify(publicKey, message, signature);
-        }
-        if (FREQUENT.tryVerify(publicKey, message, signature)) {
-            return true;
-        }
-        boolean valid = checkSignature(publicKey, message, signature);
-        if (valid && !DeferredBouncyCastle.isActive()) {
-            FREQUENT.onVerified(publicKey);
-        }
-        return valid;
+        return SimulationScope.isActive()
+                ? CurveCache.verify(publicKey, message, signature)
+                : checkSignature(publicKey, message, signature);
     }
 
     static boolean checkSignature(byte[] publicKey, byte[] message, byte[] signature) {

@@ -24,14 +24,14 @@ final class EdwardsPoint {
     private static final byte[] D =
             HexFormat.of().parseHex("a3785913ca4deb75abd841414d0a700098e879777940c78c73fe6f2bee6c0352");
 
-    final int[] x = X25519Field.create();
-    final int[] y = X25519Field.create();
-    final int[] z = X25519Field.create();
-    final int[] t = X25519Field.create();
+    private final int[] x = X25519Field.create();
+    private final int[] y = X25519Field.create();
+    private final int[] z = X25519Field.create();
+    private final int[] t = X25519Field.create();
 
     private EdwardsPoint() {}
 
-    static EdwardsPoint neutral() {
+    private static EdwardsPoint neutral() {
         EdwardsPoint point = new EdwardsPoint();
         X25519Field.one(point.y);
         X25519Field.one(point.z);
@@ -50,7 +50,7 @@ final class EdwardsPoint {
         return encoded.length == BYTES && Ed25519.validatePublicKeyFull(encoded, 0) ? decodeTrusted(encoded) : null;
     }
 
-    /** Decodes a point that is known to be on the curve without validating it, which would cost as much as a multiplication. */
+    /** Decodes a constant from a specification without validating it, which would cost as much as a multiplication. */
     static EdwardsPoint decodeTrusted(byte[] encoded) {
         EdwardsPoint point = neutral();
         X25519Field.decode255(encoded, point.y);
@@ -73,7 +73,7 @@ final class EdwardsPoint {
         return point;
     }
 
-    static int[] d() {
+    private static int[] d() {
         int[] d = X25519Field.create();
         X25519Field.decode255(D, d);
         return d;

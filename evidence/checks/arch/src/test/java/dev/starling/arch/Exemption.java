@@ -57,10 +57,6 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.THREADS,
                     "all threads share a count and checked keys: no outcome depends on either"),
             new Exemption(
-                    "internal.core.crypto.FrequentSigners",
-                    Forbidden.THREADS,
-                    "all threads share counts and tables: no outcome depends on either"),
-            new Exemption(
                     "cli.host.StreamPipe",
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),
