@@ -32,7 +32,6 @@ module dev.starling.host {
     exports dev.starling.internal.host.counters to
             dev.starling.micrometer;
     exports dev.starling.internal.host.driver to
-            dev.starling.groups,
             dev.starling.ipfs,
             dev.starling.programs,
             dev.starling.simulator,

@@ -208,8 +208,8 @@ public final class SrpConfig extends ImmutableSettings<SrpConfig> {
         private int gateEntries = 65_536;
         private int routeEntries = 4096;
         private int sendQueue = 8192;
-        private int sendPerSecond = 80_000;
-        private int sendPerSecondPerPeer = 20_000;
+        private int sendPerSecond = 8000;
+        private int sendPerSecondPerPeer = 2000;
         private int receivePerSecond = 1024;
         private int receiveBurst = 2048;
         private int controlPerSecond = 200;
@@ -326,7 +326,7 @@ public final class SrpConfig extends ImmutableSettings<SrpConfig> {
             return with(copy -> copy.sendPerSecond = value);
         }
 
-        /** Returns the number of datagrams sent per second to one endpoint, if its path and its peer take that many (§20). */
+        /** Returns the number of datagrams sent per second to one endpoint. */
         public int sendPerSecondPerPeer() {
             return sendPerSecondPerPeer;
         }

@@ -45,13 +45,10 @@ public interface PeerGroup extends AutoCloseable {
      * own subscriptions do not receive it. This method only queues the message, and {@link Peer#close} waits briefly until
      * another peer holds it. Use {@link Publication#awaitHolders} to learn the outcome.
      *
-     * <p>It blocks while 1,024 earlier messages wait to be encrypted or 8,192 packets wait to be sent, so a publisher is never faster
-     * than its neighbours.
-     *
      * @return a handle for tracking the storage and replication of the message
      * @throws PeerException with {@code TOO_LARGE} if the message exceeds the fragment limit of
-     *     {@link dev.starling.config.SrpConfig}, which is about 1 MB by default, with {@code CLOSED}, or with {@code BUSY}
-     *     if those packets wait while the peer has no neighbour, has sent none of them for five seconds, or is called on an event loop
+     *     {@link dev.starling.config.SrpConfig}, which is about 1 MB by default, with {@code BUSY} while 8,192 packets of
+     *     earlier messages wait to be sent, or with {@code CLOSED}
      */
     Publication publish(PublishOptions options, byte[] message);
 

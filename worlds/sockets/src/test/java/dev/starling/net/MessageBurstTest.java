@@ -3,7 +3,6 @@ package dev.starling.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.Peer;
-import dev.starling.peer.PeerGroup;
 import dev.starling.testing.Eventually;
 import dev.starling.topics.Gossip;
 import java.nio.ByteBuffer;
@@ -72,21 +71,5 @@ class MessageBurstTest {
         assertThat(gossip.closeAndConfirm(TIMEOUT)).isTrue();
         awaitMessages(1000);
         assertThat(List.copyOf(received)).isEqualTo(published);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"10000, 100", "1000, 10000"})
-    void a_group_delivers_a_burst_that_exceeds_its_queues(int count, int bytes) {
-        Peer reader = world.peer(options -> {});
-        reader.joinGroup("burst", "secret")
-                .subscribe(message -> received.add(
-                        ByteBuffer.wrap(message.payload().toArray()).getInt()));
-        PeerGroup group = world.peer(
-                        options -> options.bootstrap(reader.srpEndpoint().toString()))
-                .joinGroup("burst", "secret");
-        Eventually.holds(TIMEOUT, () -> !group.peers().isEmpty());
-        List<Integer> published = publish(group::publish, count, bytes);
-        awaitMessages(count);
-        assertThat(received.stream().sorted().toList()).isEqualTo(published);
     }
 }

@@ -76,7 +76,7 @@ final class JoinedCluster implements PeerGroup {
     @Override
     public Publication publish(PublishOptions options, byte[] message) {
         requireCurrent();
-        return peer.publish(peer.nextToken(), keys, options, Bytes.of(message), /* waits= */ true);
+        return peer.publish(peer.nextToken(), keys, options, Bytes.of(message));
     }
 
     private void requireCurrent() {

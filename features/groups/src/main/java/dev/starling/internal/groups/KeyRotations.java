@@ -153,8 +153,7 @@ final class KeyRotations {
 
     private Publication publish(Own rotation) {
         long token = peer.nextToken();
-        InternalPublication publication =
-                peer.publish(token, rotation.retired, OPTIONS, rotation.message, /* waits= */ false);
+        InternalPublication publication = peer.publish(token, rotation.retired, OPTIONS, rotation.message);
         publication.exempt();
         rotation.token = token;
         return publication;

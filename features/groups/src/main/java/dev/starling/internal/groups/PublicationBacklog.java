@@ -1,17 +1,14 @@
 package dev.starling.internal.groups;
 
 import dev.starling.core.DatagramInput;
-import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpMachine;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.DatagramRun;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -19,12 +16,6 @@ import java.util.function.Supplier;
  * the cache can hold, so that an accepted message is not lost to later ones. Thread-safe.
  */
 final class PublicationBacklog implements Linger.Backlog {
-    /** A quarter of the command queue, so that a burst leaves room for other commands. */
-    private static final int QUEUED_MAX = 1024;
-
-    /** A publisher stops waiting if no packet has been sent for this long. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
-
     private final Supplier<SrpMachine> srp;
     private final Supplier<DatagramRun<SrpCommand>> run;
     /** The publications in the command queue. */
@@ -42,19 +33,14 @@ final class PublicationBacklog implements Linger.Backlog {
     private final boolean stored;
 
     private final PendingCommands commands;
-    private final WaitPoint room;
-    /** Counts the inputs that have made room. Only the event loop writes it. */
-    private volatile long progress;
 
     PublicationBacklog(
             Supplier<SrpMachine> srp,
             Supplier<DatagramRun<SrpCommand>> run,
             PendingCommands commands,
-            WaitPoint room,
             boolean stored,
             int packetsMax) {
         this.commands = commands;
-        this.room = room;
         this.stored = stored;
         this.srp = srp;
         this.run = run;
@@ -66,28 +52,6 @@ final class PublicationBacklog implements Linger.Backlog {
     }
 
     /**
-     * Blocks while a publication does not fit, for as long as the earlier ones make progress.
-     *
-     * @param sending whether the peer has a neighbour, without which only the command queue can shrink
-     */
-    void awaitRoom(SrpCommand.Publish command, BooleanSupplier sending) {
-        int packets = packetsOf(command);
-        while (queued.get() >= QUEUED_MAX || (!fits(packets) && sending.getAsBoolean())) {
-            long before = progress;
-            // The condition is repeated, because the last progress may have preceded the previous line.
-            BooleanSupplier changed = () -> progress != before || (queued.get() < QUEUED_MAX && fits(packets));
-            if (!room.await(changed, STALL_TIMEOUT)) {
-                return;
-            }
-        }
-    }
-
-    private synchronized boolean fits(int packets) {
-        int pending = queuedPackets + unsentPackets;
-        return pending == 0 || pending + packets <= packetsMax;
-    }
-
-    /**
      * Counts a publication that is about to be queued.
      *
      * @throws PeerException with {@code BUSY} if it does not fit
@@ -96,7 +60,7 @@ final class PublicationBacklog implements Linger.Backlog {
         int pending;
         synchronized (this) {
             pending = queuedPackets + unsentPackets;
-            if (fits(packetsOf(command))) {
+            if (pending == 0 || pending + packetsOf(command) <= packetsMax) {
                 queuedPackets += packetsOf(command);
                 queued.incrementAndGet();
                 return;
@@ -108,25 +72,18 @@ final class PublicationBacklog implements Linger.Backlog {
                         + "; publish again later");
     }
 
-    /** Stops counting a publication that has left the command queue, or has not entered it, and returns the number of those that remain. */
-    synchronized int release(SrpCommand.Publish command) {
+    /** Stops counting a publication that has left the command queue, or has not entered it. */
+    synchronized void release(SrpCommand.Publish command) {
         queuedPackets -= packetsOf(command);
-        return queued.decrementAndGet();
+        queued.decrementAndGet();
     }
 
     /** Runs on the event loop after the machine has handled an input. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this event loop writes the count.
     void onHandled(DatagramInput<SrpCommand> input) {
-        int unsentBefore = unsentPackets;
         unconfirmed = srp.get().unconfirmedPublications();
         unsentPackets = srp.get().unsentPackets();
-        boolean halfEmpty = false;
         if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand.Publish command)) {
-            halfEmpty = release(command) == QUEUED_MAX / 2;
-        }
-        if (unsentPackets < unsentBefore || halfEmpty) {
-            progress++;
-            room.signal();
+            release(command);
         }
     }
 

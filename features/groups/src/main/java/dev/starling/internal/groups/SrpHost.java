@@ -15,7 +15,6 @@ import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.PathDelay;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
-import dev.starling.internal.host.driver.Precomputer;
 import dev.starling.internal.host.names.RepeatedLookup;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.protocol.MappableSocket;
@@ -128,12 +127,7 @@ final class SrpHost implements GroupService {
         PeerStore configured = options.store();
         store = configured == null ? null : GroupStore.of(configured);
         backlog = new PublicationBacklog(
-                this::srp,
-                this::run,
-                requests,
-                driver.waitPoint(),
-                store != null,
-                SrpMachine.unsentPacketsMax(options.srp()));
+                this::srp, this::run, requests, store != null, SrpMachine.unsentPacketsMax(options.srp()));
         dispatcher = new MessageDispatcher(
                 driver, deliveryLog, options.srp().limits().cacheBytes(), this::handlerIsSlow);
         linger.add(backlog, "group message", "", backlog);
@@ -184,9 +178,6 @@ final class SrpHost implements GroupService {
                             options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
                             options.isSrpBootstrapNode()),
                     options.srp());
-            // If the command queue is full, the commands in it are the further input.
-            machine.setPrecomputer(
-                    new Precomputer(driver.computingThreads(), () -> run().command(new SrpCommand.Precomputed()))::add);
             if (store != null) {
                 machine.announceStore();
             }
@@ -389,12 +380,8 @@ final class SrpHost implements GroupService {
         }
     }
 
-    /**
-     * Queues a publication, or throws if the protocol could not take it.
-     *
-     * @param waits whether to block while earlier publications fill the queues, if the calling thread may do so
-     */
-    InternalPublication publish(long token, ClusterKeys keys, PublishOptions how, Bytes message, boolean waits) {
+    /** Queues a publication, or throws if the protocol could not take it. */
+    InternalPublication publish(long token, ClusterKeys keys, PublishOptions how, Bytes message) {
         SrpConfig.Limits limits = options.srp().limits();
         long most = Math.min(limits.fragments(), limits.cacheBytes() / SrpPacket.MESSAGE_MAX);
         if (SrpMachine.packetsOf(keys, message.length()) > most) {
@@ -412,10 +399,6 @@ final class SrpHost implements GroupService {
                 how.ttl().toMillis(),
                 how.confirm());
         requireOpen();
-        if (waits && driver.mayBlock()) {
-            backlog.awaitRoom(command, () -> links > 0 && closedBecause == null);
-            requireOpen();
-        }
         backlog.admit(command);
         PendingCommands.TrackedPublication publication =
                 new PendingCommands.TrackedPublication(this, token, keys, how.confirm());

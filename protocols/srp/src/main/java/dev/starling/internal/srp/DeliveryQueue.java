@@ -3,7 +3,6 @@ package dev.starling.internal.srp;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.core.collections.ExpiringMap;
-import dev.starling.internal.core.util.Precomputation;
 import dev.starling.internal.srp.cache.PacketLifetime;
 import dev.starling.internal.srp.group.EventSignature;
 import dev.starling.internal.srp.group.GroupCipher;
@@ -16,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decrypts the messages of joined groups and delivers them to the application. Verifying takes far longer
  * than relaying, so it is deferred until the packet has been relayed, and only a few messages are decrypted between two
- * socket polls. If the queue is full, the oldest message is decrypted immediately, so no message is dropped. The driver may
- * have the waiting messages decrypted on other threads, which does not change their order.
+ * socket polls. If the queue is full, the oldest message is decrypted immediately, so no message is dropped.
  */
 final class DeliveryQueue {
     private static final int AT_ONCE = 8;
@@ -39,25 +37,13 @@ final class DeliveryQueue {
      */
     record EncryptedMessage(JoinedGroups.Group group, SrpPacket packet, Bytes message, long hops) {}
 
-    /** The result of a message's cryptography, which depends on no state of the peer. */
-    private sealed interface Opened {
-        record Invalid() implements Opened {}
-
-        record Reference(Bytes message, Bytes signer) implements Opened {}
-
-        record Strict(StrictGroup group, StrictGroupCipher.SignedContent signed) implements Opened {}
-    }
-
-    private record Waiting(EncryptedMessage sealed, Precomputation<Opened> opened) {}
-
     private final SrpContext context;
-    private final Deque<Waiting> waiting = new ArrayDeque<>(0);
+    private final Deque<EncryptedMessage> waiting = new ArrayDeque<>(0);
     /**
      * The ids of delivered messages. Hours later a copy may be cached and relayed again, but it is not delivered again.
      */
     private final ExpiringMap<Bytes, Boolean> delivered = new ExpiringMap<>(DELIVERED_MAX);
 
-    private Consumer<Precomputation<?>> precomputer = work -> {};
     private long bytes;
     private long sinceNs;
 
@@ -65,16 +51,8 @@ final class DeliveryQueue {
         this.context = context;
     }
 
-    void setPrecomputer(Consumer<Precomputation<?>> value) {
-        precomputer = value;
-    }
-
     void add(EncryptedMessage sealed) {
-        Precomputation<Opened> opened = new Precomputation<>(sealed.message().length(), () -> open(sealed));
-        waiting.add(new Waiting(sealed, opened));
-        if (!wasDelivered(sealed.packet().packetId())) {
-            precomputer.accept(opened);
-        }
+        waiting.add(sealed);
         bytes += sealed.message().length();
         sinceNs = context.now();
         while (waiting.size() > WAITING_MAX || bytes > WAITING_BYTES_MAX) {
@@ -86,23 +64,13 @@ final class DeliveryQueue {
         return waiting.isEmpty();
     }
 
-    private boolean canDeliver() {
-        return !waiting.isEmpty() && !waiting.getFirst().opened().isDelegated();
-    }
-
     long deadlineNs() {
-        return Math.min(canDeliver() ? sinceNs : Env.NEVER, context.expired.deadlineNs());
+        return Math.min(waiting.isEmpty() ? Env.NEVER : sinceNs, context.expired.deadlineNs());
     }
 
     void tick() {
         context.expired.tick(context.now(), context.epochMs());
-        deliverSome();
-    }
-
-    /** Delivers the oldest messages, of which it decrypts only a few itself. */
-    void deliverSome() {
-        for (int decrypted = 0; decrypted < AT_ONCE && canDeliver(); ) {
-            decrypted += waiting.getFirst().opened().isDone() ? 0 : 1;
+        for (int i = 0; i < AT_ONCE && !waiting.isEmpty(); i++) {
             deliverOldest();
         }
     }
@@ -115,8 +83,7 @@ final class DeliveryQueue {
     }
 
     private void deliverOldest() {
-        Waiting oldest = waiting.remove();
-        EncryptedMessage next = oldest.sealed();
+        EncryptedMessage next = waiting.remove();
         bytes -= next.message().length();
         SrpPacket packet = next.packet();
         long rememberedNs = context.now() + DELIVERED_NS + PacketLifetime.beyondUsualNs(packet.ttlMs());
@@ -124,7 +91,7 @@ final class DeliveryQueue {
             context.reject(SrpRejection.DUPLICATE);
             return;
         }
-        SrpEvent.Delivered event = admit(next, oldest.opened().get(), /* once= */ true);
+        SrpEvent.Delivered event = decrypt(next, /* once= */ true);
         if (event != null) {
             delivered.put(packet.packetId(), Boolean.TRUE, rememberedNs);
             context.cache.markProcessed(packet.packetId());
@@ -143,40 +110,28 @@ final class DeliveryQueue {
         return delivered.contains(packetId, context.now());
     }
 
-    /** Decrypts a message, even if it has expired or was delivered before. Returns null and counts a rejection if that fails. */
-    SrpEvent.@Nullable Delivered decrypt(EncryptedMessage sealed) {
-        return admit(sealed, open(sealed), /* once= */ false);
-    }
-
-    private static Opened open(EncryptedMessage sealed) {
+    /**
+     * Decrypts a message. Returns null and counts a rejection if that fails.
+     *
+     * @param once whether a message of a strict group must be unexpired and not a replay
+     */
+    SrpEvent.@Nullable Delivered decrypt(EncryptedMessage sealed, boolean once) {
         return switch (sealed.group()) {
-            case JoinedGroups.Reference(GroupCipher cipher) -> {
-                byte[] plain = cipher.open(sealed.message().backingArray());
-                yield plain == null
-                        ? new Opened.Invalid()
-                        : new Opened.Reference(Bytes.wrap(plain), claimedSigner(sealed.packet(), Bytes.wrap(plain)));
-            }
-            case StrictGroup strict -> {
-                StrictGroupCipher.SignedContent signed =
-                        strict.open(StrictGroupCipher.Kind.PUBLICATION, sealed.message());
-                yield signed == null ? new Opened.Invalid() : new Opened.Strict(strict, signed);
-            }
+            case JoinedGroups.Reference(GroupCipher cipher) -> decryptReference(cipher, sealed);
+            case StrictGroup strict -> decryptStrict(strict, sealed, once);
         };
     }
 
-    /** @param once whether a message of a strict group must be unexpired and not a replay */
-    private SrpEvent.@Nullable Delivered admit(EncryptedMessage sealed, Opened opened, boolean once) {
+    private SrpEvent.@Nullable Delivered decryptReference(GroupCipher cipher, EncryptedMessage sealed) {
+        byte[] plain = cipher.open(sealed.message().backingArray());
+        if (plain == null) {
+            context.reject(SrpRejection.UNSEALABLE);
+            return null;
+        }
         SrpPacket packet = sealed.packet();
-        return switch (opened) {
-            case Opened.Invalid() -> {
-                context.reject(SrpRejection.UNSEALABLE);
-                yield null;
-            }
-            case Opened.Reference(Bytes message, Bytes signer) ->
-                event(sealed, context.followedBy(packet), packet.usr1(), signer, /* verified= */ false, message);
-            case Opened.Strict(StrictGroup group, StrictGroupCipher.SignedContent signed) ->
-                admitStrict(group, sealed, signed, once);
-        };
+        Bytes message = Bytes.wrap(plain);
+        Bytes signer = claimedSigner(packet, message);
+        return event(sealed, context.followedBy(packet), packet.usr1(), signer, /* verified= */ false, message);
     }
 
     /** Returns the signer of a message in the reference's format, unless even its partial signature is invalid (§13). */
@@ -184,8 +139,12 @@ final class DeliveryQueue {
         return EventSignature.verify(packet.usr2(), packet.sig(), message) ? packet.usr2() : SrpPacket.UNSET;
     }
 
-    private SrpEvent.@Nullable Delivered admitStrict(
-            StrictGroup strict, EncryptedMessage sealed, StrictGroupCipher.SignedContent signed, boolean once) {
+    private SrpEvent.@Nullable Delivered decryptStrict(StrictGroup strict, EncryptedMessage sealed, boolean once) {
+        StrictGroupCipher.SignedContent signed = strict.open(StrictGroupCipher.Kind.PUBLICATION, sealed.message());
+        if (signed == null) {
+            context.reject(SrpRejection.UNSEALABLE);
+            return null;
+        }
         StrictGroupCipher.Content content = signed.content();
         SrpEvent.Delivered event = event(
                 sealed,

@@ -31,7 +31,7 @@ final class Introducer {
      * The divisor of the send rate that gives the rate of introduced pairs, each of which takes two datagrams. The next
      * constant divides the queue size to give the burst.
      */
-    private static final int RATE_SHARE = 60;
+    private static final int RATE_SHARE = 6;
 
     private static final int QUEUE_SHARE = 4;
     /** In usr4, which the reference implementation ignores, states that both peers are members of the named group. */

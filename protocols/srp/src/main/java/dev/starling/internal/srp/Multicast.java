@@ -174,12 +174,6 @@ final class Multicast {
                         && !context.isBacklogged(peer, sendClass));
     }
 
-    /** Returns whether no responsive peer has a backlog of messages. */
-    boolean allKeepUp() {
-        return !context.peers.anyDirect(
-                peer -> context.isBacklogged(peer, SendClass.FRAGMENT) && heartbeats.isResponsive(peer));
-    }
-
     private static boolean isDrawnPerPacket(KnownPeer peer, SendClass sendClass) {
         return !peer.choosesFeeders || (peer.indexed && sendClass == SendClass.PUBLISH);
     }

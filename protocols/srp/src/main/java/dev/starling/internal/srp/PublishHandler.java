@@ -426,7 +426,7 @@ final class PublishHandler {
     SrpEvent.@Nullable Delivered read(Bytes packetId) {
         SrpPacket packet = context.cache.get(packetId);
         DeliveryQueue.EncryptedMessage sealed = packet == null ? null : completeMessage(packet);
-        return sealed == null ? null : deliveries.decrypt(sealed);
+        return sealed == null ? null : deliveries.decrypt(sealed, /* once= */ false);
     }
 
     private DeliveryQueue.@Nullable EncryptedMessage completeMessage(SrpPacket first) {

@@ -5,16 +5,13 @@ import static dev.starling.internal.core.util.Nanos.MS;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
-import dev.starling.internal.core.collections.TokenBucket;
 import dev.starling.internal.core.crypto.ClusterKeys;
 import dev.starling.internal.srp.cache.PacketLifetime;
 import dev.starling.internal.srp.group.EventSignature;
 import dev.starling.internal.srp.group.GroupCipher;
 import dev.starling.internal.srp.group.StrictGroupCipher;
 import dev.starling.internal.srp.peers.KnownPeer;
-import dev.starling.internal.srp.sending.CongestionController;
 import dev.starling.internal.srp.sending.SendClass;
-import dev.starling.internal.srp.sending.SendQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,9 +47,6 @@ final class Publisher {
     private final Deque<Bytes> fragments = new ArrayDeque<>(0);
     /** The packets that wait for a {@link RotationInquiry}, oldest first. */
     private final Deque<Bytes> held = new ArrayDeque<>(0);
-
-    /** Up to this rate the fastest neighbour sets the pace, and beyond it the slowest, which would otherwise miss messages. */
-    private final TokenBucket baseRate = TokenBucket.perSecond(CongestionController.BASE_RATE, SendQueue.BURST);
 
     private boolean singleWasLast;
     // This set is never iterated.
@@ -239,13 +233,12 @@ final class Publisher {
             return;
         }
         // If no peer can take more, as on a slow link, the remaining packets wait.
-        while (!context.isRateLimited() && waiting() > 0 && (baseRate.has(1, context.now()) || multicast.allKeepUp())) {
+        while (!context.isRateLimited()) {
             boolean single = !singles.isEmpty() && multicast.hasCapacity(SendClass.PUBLISH);
             boolean fragment = !fragments.isEmpty() && multicast.hasCapacity(SendClass.FRAGMENT);
             if (!single && !fragment) {
                 break;
             }
-            baseRate.take(1, context.now());
             singleWasLast = !fragment || (single && !singleWasLast);
             send((singleWasLast ? singles : fragments).remove());
         }

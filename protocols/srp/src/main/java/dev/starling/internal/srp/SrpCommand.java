@@ -98,9 +98,6 @@ public sealed interface SrpCommand {
      */
     record Mapped(@Nullable Endpoint outer) implements SrpCommand {}
 
-    /** Reports that other threads have decrypted further messages (see {@link SrpMachine#setPrecomputer}). */
-    record Precomputed() implements SrpCommand {}
-
     /** Stops the peer. It sends what can be sent immediately, and then ignores all input and sends nothing more. */
     record Stop() implements SrpCommand {}
 }

@@ -9,7 +9,6 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.ClusterKeys;
-import dev.starling.internal.core.util.Precomputation;
 import dev.starling.internal.nat.behavior.Lull;
 import dev.starling.internal.srp.body.SrpBodies;
 import dev.starling.internal.srp.body.SrpBody;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -259,7 +257,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Reconnect() -> reconnect();
             case SrpCommand.Moved() -> pingHandler.heartbeats.announceAddress();
             case SrpCommand.Mapped(Endpoint outer) -> natDetector.mapped(outer);
-            case SrpCommand.Precomputed() -> deliveries.deliverSome();
             case SrpCommand.Stop() -> {
                 publishHandler.checkClock();
                 deliveries.finish();
@@ -374,14 +371,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         KnownPeer sender = context.peers.at(from);
         boolean connected = sender != null && sender.direct();
         boolean spreads = packet.type() == SrpType.PUBLISH || packet.type() == SrpType.JOIN;
-        boolean message = connected && packet.type() == SrpType.PUBLISH;
-        if (!(message
-                ? context.rates.takeMessage(from, context.now())
-                : context.rates.take(from, connected, spreads, context.now()))) {
+        if (!context.rates.take(from, connected, spreads, context.now())) {
             context.reject(SrpRejection.RATE, from.toString());
-            context.reached(
-                    SrpLimit.RECEIVE_RATE,
-                    message ? context.rates.messagesPerSecond() : context.rates.perSecond(connected, spreads));
+            context.reached(SrpLimit.RECEIVE_RATE, context.rates.perSecond(connected, spreads));
             return false;
         }
         context.counters.received(packet.type());
@@ -694,14 +686,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
      */
     public void announceStore() {
         context.hasStore = true;
-    }
-
-    /**
-     * Offers the decryption of each received message to the driver. If the driver delegates one, it must give the machine another input
-     * afterwards, such as {@link SrpCommand.Precomputed}.
-     */
-    public void setPrecomputer(Consumer<Precomputation<?>> precomputer) {
-        deliveries.setPrecomputer(precomputer);
     }
 
     /**

@@ -53,7 +53,7 @@ final class StrictGroup implements JoinedGroups.Group {
         return cipher.seal(context.setup.identity(), content, context.random());
     }
 
-    /** Decrypts and verifies a message. Returns null if it is not a member's message of this kind. It reads no mutable state. */
+    /** Decrypts and verifies a message. Returns null if it is not a member's message of this kind. */
     @Nullable
     SignedContent open(Kind kind, Bytes sealed) {
         return cipher.open(kind, sealed);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The encryption of a strict group (docs/protocol/srp.md §19): a secret box that contains the author's key, the
  * author's signature and the message. The signature covers the group, the box's nonce and the whole message, so another
  * member can neither alter the message nor re-encrypt it as a new one. Non-members see neither the author nor the
- * event. This class is thread-safe.
+ * event.
  */
 public final class StrictGroupCipher {
     private static final int KEY_BYTES = 32;
@@ -55,12 +55,12 @@ public final class StrictGroupCipher {
     public record SignedContent(Bytes author, Bytes nonce, Content content) {}
 
     private final Bytes purpose;
-    private final byte[] key;
+    private final SecretBox box;
 
     /** Creates the cipher for a group. */
     public StrictGroupCipher(Bytes sharedKey, GroupId group) {
         purpose = Bytes.concat(Bytes.utf8("starling srp letter"), group.clusterId(), group.subclusterId());
-        key = Hashes.hkdfSha256(sharedKey.backingArray(), purpose.backingArray(), SecretBox.KEY_BYTES);
+        box = new SecretBox(Hashes.hkdfSha256(sharedKey.backingArray(), purpose.backingArray(), SecretBox.KEY_BYTES));
     }
 
     public Bytes seal(Identity author, Content content, RandomGenerator random) {
@@ -77,7 +77,7 @@ public final class StrictGroupCipher {
                 .put(Arrays.copyOf(content.about().backingArray(), KEY_BYTES))
                 .put(content.payload().backingArray());
         System.arraycopy(author.sign(digest(nonce, plain)), 0, plain, KEY_BYTES, SIGNATURE_BYTES);
-        return Bytes.wrap(new SecretBox(key).seal(nonce, plain));
+        return Bytes.wrap(box.seal(nonce, plain));
     }
 
     private byte[] digest(byte[] nonce, byte[] plain) {
@@ -90,7 +90,7 @@ public final class StrictGroupCipher {
      * if the message is not of this group.
      */
     public @Nullable Bytes replayKey(Bytes sealed) {
-        byte[] plain = new SecretBox(key).open(sealed.backingArray());
+        byte[] plain = box.open(sealed.backingArray());
         return plain == null || plain.length < PAYLOAD_AT ? null : replayKey(Bytes.of(plain, 0, KEY_BYTES), sealed);
     }
 
@@ -101,7 +101,7 @@ public final class StrictGroupCipher {
 
     /** Decrypts and verifies a message. Returns null if it is not of this group and kind, or its signature is invalid. */
     public @Nullable SignedContent open(Kind kind, Bytes sealed) {
-        byte[] plain = new SecretBox(key).open(sealed.backingArray());
+        byte[] plain = box.open(sealed.backingArray());
         if (plain == null || plain.length < PAYLOAD_AT || plain[SIGNED_AT] != KINDS.indexOf(kind)) {
             return null;
         }

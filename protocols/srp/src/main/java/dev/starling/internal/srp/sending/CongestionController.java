@@ -14,9 +14,6 @@ public final class CongestionController {
     /** The count of a peer that does not report received datagrams. */
     public static final long UNCOUNTED = -1;
 
-    /** The datagrams per second that every peer is expected to handle. Only a peer that reports its losses gets more. */
-    public static final int BASE_RATE = 2000;
-
     private static final int WINDOW_FIRST = 16;
     private static final int WINDOW_MIN = 2;
     private static final int WINDOW_MAX = 4096;
@@ -132,9 +129,6 @@ public final class CongestionController {
             return false;
         }
         long gapNs = Math.min(SrpTiming.SEND_INTERVAL_MAX_NS, (long) (roundTripNs / window));
-        if (received == UNCOUNTED && lastPong.number() > 0) {
-            gapNs = Math.max(gapNs, 1000 * MS / BASE_RATE);
-        }
         dueNs = Math.max(dueNs, nowNs - Math.max(SLACK_NS, SLACK_DATAGRAMS * gapNs)) + gapNs;
         pacedNs = nowNs;
         return true;

@@ -10,8 +10,6 @@ import dev.starling.internal.core.collections.RateTable;
 public final class ReceiveRateLimiter {
     private static final int ENDPOINTS_MAX = 32_768;
     private static final int CONNECTED_FACTOR = 4;
-    /** With the default limits, a connected peer may send twice as many PUBLISH packets as it does. */
-    private static final int MESSAGE_FACTOR = 40;
 
     /** The limit for an unconnected endpoint. Connected peers may send four times as much. */
     public record Rate(long perSecond, long burst) {
@@ -24,7 +22,6 @@ public final class ReceiveRateLimiter {
     private final RateTable<Endpoint> controlOfUnconnected;
     private final RateTable<Endpoint> spreading;
     private final RateTable<Endpoint> control;
-    private final RateTable<Endpoint> messages;
     private final Rate ofSpreading;
     private final Rate ofControl;
 
@@ -41,7 +38,6 @@ public final class ReceiveRateLimiter {
         controlOfUnconnected = ofControl.table(1, endpoints);
         spreading = ofSpreading.table(CONNECTED_FACTOR, endpoints);
         control = ofControl.table(CONNECTED_FACTOR, endpoints);
-        messages = RateTable.perSecond(messagesPerSecond(), CONNECTED_FACTOR * ofSpreading.burst(), endpoints);
     }
 
     /** Returns whether a datagram is accepted, and counts it if so. */
@@ -56,22 +52,11 @@ public final class ReceiveRateLimiter {
         return (connected ? CONNECTED_FACTOR : 1) * (spreads ? ofSpreading : ofControl).perSecond();
     }
 
-    /** Like {@link #take} for a PUBLISH packet of a connected peer, whose congestion control follows what this peer can handle. */
-    public boolean takeMessage(Endpoint from, long nowNs) {
-        return messages.take(from, 1, nowNs);
-    }
-
-    /** Returns the rate that {@link #takeMessage} applies. */
-    public long messagesPerSecond() {
-        return MESSAGE_FACTOR * ofSpreading.perSecond();
-    }
-
     /** Removes the entries of endpoints whose allowance has fully recovered. */
     public void expire(long nowNs) {
         spreadingOfUnconnected.expire(nowNs);
         controlOfUnconnected.expire(nowNs);
         spreading.expire(nowNs);
         control.expire(nowNs);
-        messages.expire(nowNs);
     }
 }

@@ -25,7 +25,7 @@ public record LoopOptions(
         long drainTimeoutNs) {
     /**
      * The defaults. They allow 1,100 sockets, because SRP's pool has 256 and may open 1,024 ports. A receive buffer of
-     * 2 MiB holds about 900 of SRP's largest datagrams with kernel overhead, which is a burst of 45 ms at 20,000 per
+     * 2 MiB holds about 900 of SRP's largest datagrams with kernel overhead, which is a burst of 100 ms at 8,000 per
      * second.
      */
     public static final LoopOptions DEFAULT =
