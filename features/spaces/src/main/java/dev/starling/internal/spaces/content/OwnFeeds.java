@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes this device's commits and signals. Commits are signed only by {@link #flush}, so a burst of them costs one signature. The transactions of a long burst also share commits. */
+/**
+ * Writes this device's commits and signals. Commits are signed only by {@link #flush}, so a burst of them costs one signature. The
+ * transactions of a long burst also share commits.
+ */
 public final class OwnFeeds {
     /** The limit for the memory that one transaction adds to a document. Its commit is no larger, apart from its deletions. */
     public static final int TRANSACTION_BYTES_MAX = 4 << 20;
