@@ -79,7 +79,7 @@ final class CollectionEdits {
     private static Item put(
             Transaction transaction, TypeNode list, @Nullable Item left, @Nullable Item right, ItemContent content) {
         Item item = new Item(transaction, left, right, list, null, content);
-        item.integrate(transaction, 0);
+        item.insert(transaction);
         return item;
     }
 
@@ -137,7 +137,7 @@ final class CollectionEdits {
             value.add(given);
         }
         ItemContent content = alone == null ? ItemContent.ValueRun.of(value) : alone;
-        new Item(transaction, map.entry(key), null, map, key, content).integrate(transaction, 0);
+        new Item(transaction, map.entry(key), null, map, key, content).insert(transaction);
     }
 
     static void remove(Transaction transaction, TypeNode map, String key) {

@@ -623,16 +623,8 @@ public final class Document {
                 /* local= */ false,
                 /* atomic= */ true,
                 transaction -> {
-                    boolean local = transaction.isLocal();
                     long ownClock = own.nextClock();
-                    // This also applies within a local transaction, where an update must not fail as a local edit
-                    // would.
-                    transaction.local(false);
-                    try {
-                        integration.accept(transaction);
-                    } finally {
-                        transaction.local(local);
-                    }
+                    integration.accept(transaction);
                     if (spareClientIds != null && own.nextClock() > ownClock) {
                         long id = spareClientIds.getAsLong();
                         while (store.known(id) != null) {

@@ -259,14 +259,7 @@ final class Item extends Struct {
         TypeNode type = leftStruct instanceof GcStruct || rightStruct instanceof GcStruct
                 ? null
                 : parent(store, leftStruct, rightStruct, transaction);
-        if (type != null && content instanceof ItemContent.Nested && !type.hasRoomForTypes()) {
-            if (transaction.isLocal()) {
-                throw new IllegalArgumentException(
-                        "shared types can be nested at most " + TypeNode.DEPTH_MAX + " levels deep");
-            }
-            type = null;
-        }
-        if (type == null) {
+        if (type == null || isTooDeepFor(type)) {
             // The parent is garbage-collected, or the item is nested too deeply.
             new GcStruct(client, clock, length).integrate(transaction, 0);
             return;
@@ -275,6 +268,20 @@ final class Item extends Struct {
         left = (Item) leftStruct;
         right = (Item) rightStruct;
         place(transaction, type);
+    }
+
+    /** Integrates a local item, whose neighbours need not be found by their ids. */
+    void insert(Transaction transaction) {
+        TypeNode type = parentType();
+        if (isTooDeepFor(type)) {
+            throw new IllegalArgumentException(
+                    "shared types can be nested at most " + TypeNode.DEPTH_MAX + " levels deep");
+        }
+        place(transaction, type);
+    }
+
+    private boolean isTooDeepFor(TypeNode type) {
+        return content instanceof ItemContent.Nested && !type.hasRoomForTypes();
     }
 
     private @Nullable TypeNode parent(
@@ -304,7 +311,7 @@ final class Item extends Struct {
     /**
      * Links the item between its neighbours, and resolves conflicts with concurrent insertions at the same position.
      */
-    void place(Transaction transaction, TypeNode type) {
+    private void place(Transaction transaction, TypeNode type) {
         Item first = left == null ? first(type) : left.right;
         if (first != right && first != null) {
             left = resolveConflicts(first);

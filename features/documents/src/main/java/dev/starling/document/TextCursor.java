@@ -97,7 +97,7 @@ final class TextCursor {
 
     private void put(ItemContent content) {
         Item item = new Item(transaction, left, right, text, null, content);
-        item.integrate(transaction, 0);
+        item.insert(transaction);
         right = item;
         forward();
     }

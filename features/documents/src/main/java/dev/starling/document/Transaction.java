@@ -66,7 +66,7 @@ final class Transaction {
 
     private final Document document;
     private @Nullable Object origin;
-    private boolean local;
+    private final boolean local;
     /** False if all deleted items arrived without content, as when a document is loaded. */
     private boolean deletedContent;
 
@@ -128,10 +128,6 @@ final class Transaction {
     /** Returns whether this is a local edit and not a remote update. */
     boolean isLocal() {
         return local;
-    }
-
-    void local(boolean now) {
-        local = now;
     }
 
     void append(Struct struct) {

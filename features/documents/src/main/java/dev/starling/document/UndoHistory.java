@@ -71,6 +71,13 @@ public final class UndoHistory {
         }
     }
 
+    /** A deleted item of a list, and the neighbours between which its copy goes. */
+    private record Restored(
+            Item gone, @Nullable Item left, @Nullable Item right) {}
+
+    /** The item that the running undo or redo has last put into each restored type. */
+    private final Map<TypeNode, Restored> lastRestored = new HashMap<>();
+
     private final Document document;
     private final Set<TypeNode> scope = new HashSet<>();
     private final Options options;
@@ -266,6 +273,7 @@ public final class UndoHistory {
                 startNewStep();
             }
             targetStack = null;
+            lastRestored.clear();
         }
     }
 
@@ -319,8 +327,9 @@ public final class UndoHistory {
         Item left;
         Item right = null;
         if (gone.key == null) {
-            left = neighbour(gone.left, false, holder, transaction);
-            right = neighbour(gone, true, holder, transaction);
+            Restored place = place(gone, type, holder, transaction);
+            left = place.left;
+            right = place.right;
         } else if (gone.right != null && !options.overwritesRemoteEntries()) {
             left = gone;
             while (left.right != null && isOurs(left.right, toDelete)) {
@@ -343,7 +352,7 @@ public final class UndoHistory {
             document.store().redone().remove(item);
         });
         keep(again, true, transaction);
-        again.integrate(transaction, 0);
+        again.insert(transaction);
         return again;
     }
 
@@ -367,6 +376,30 @@ public final class UndoHistory {
             item = at(item.redone(), transaction);
         }
         return item;
+    }
+
+    /**
+     * Finds the neighbours for the copy of a list's item. While a deleted type is restored in order, one side has no copies yet. The result
+     * for the previous item then holds for that side, which saves a scan to the end of the list.
+     */
+    private Restored place(Item gone, TypeNode type, @Nullable Item holder, Transaction transaction) {
+        Restored last = type == gone.parentType() ? null : lastRestored.get(type);
+        Item before = gone.left;
+        Item after = gone.right;
+        while (last != null && before != last.gone && after != last.gone && (before != null || after != null)) {
+            before = before == null || before.isRedone() ? null : before.left;
+            after = after == null || after.isRedone() ? null : after.right;
+        }
+        Restored place = new Restored(
+                gone,
+                last != null && after == last.gone ? last.left : neighbour(gone.left, false, holder, transaction),
+                last != null && before == last.gone ? last.right : neighbour(gone, true, holder, transaction));
+        if (type == gone.parentType()) {
+            lastRestored.remove(type);
+        } else {
+            lastRestored.put(type, place);
+        }
+        return place;
     }
 
     /** Returns the nearest item on one side that is in the target type, or that has a restored copy there. */

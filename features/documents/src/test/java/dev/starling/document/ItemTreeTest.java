@@ -110,6 +110,23 @@ class ItemTreeTest {
         assertThat(last.leaf().entering).isNull();
     }
 
+    @Seeds(20)
+    void an_undo_restores_a_deleted_text_in_its_order(RandomGenerator random) {
+        SharedText nested = new SharedText("");
+        ann.array("a").push(nested);
+        RandomEdits edits = new RandomEdits(random);
+        repeat(200, () -> edits.edit(nested));
+        List<Delta> before = nested.toDelta();
+        UndoHistory history = new UndoHistory(ann, List.of(ann.array("a")), UndoHistory.Options.DEFAULT, () -> 0);
+        ann.array("a").delete(0, 1);
+        history.undo();
+        ben.apply(ann.encodeState());
+        for (Document document : List.of(ann, ben)) {
+            assertThat(((SharedText) document.array("a").get(0)).toDelta()).isEqualTo(before);
+            check(document);
+        }
+    }
+
     private static void repeat(int times, Runnable step) {
         for (int i = 0; i < times; i++) {
             step.run();
