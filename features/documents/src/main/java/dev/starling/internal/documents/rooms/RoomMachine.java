@@ -219,14 +219,15 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             }
             case RoomInput.Unheard unheard -> reports.repeatFirstReport(env.nowNs());
             case RoomInput.Tick tick -> tick(env);
-            case RoomInput.Closed closed -> {
-                List.copyOf(visitors.keySet())
-                        .forEach(
-                                visitor -> env.out(new RoomOutput.Dismiss(visitor, 1001, "this peer leaves the room")));
-                visitors.clear();
-                env.out(new RoomOutput.Publish(new PresenceMessage(0, List.of(), List.of(), Map.of()).encoded()));
-            }
+            case RoomInput.Closed closed -> leave(env);
         }
+    }
+
+    private void leave(Env<? super RoomOutput> env) {
+        List.copyOf(visitors.keySet())
+                .forEach(visitor -> env.out(new RoomOutput.Dismiss(visitor, 1001, "this peer leaves the room")));
+        visitors.clear();
+        env.out(new RoomOutput.Publish(new PresenceMessage(0, List.of(), List.of(), Map.of()).encoded()));
     }
 
     @Override
