@@ -61,6 +61,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),
             new Exemption(
+                    "cli.terminal.BlockingTransfer",
+                    Forbidden.EXECUTORS,
+                    "waits in a standard stream for a virtual thread, which an interrupt could not wake there"),
+            new Exemption(
                     "cli.host.HostEventPrinter",
                     Forbidden.EXECUTORS,
                     "writes to stdout, which may block, for loops that may not"),
