@@ -49,7 +49,8 @@ part steps
 step connecting 190 2400 "${sampled[@]}" faults 'Connect*Test,Message*Test,Stream*Test'
 
 part other-steps
-step faults 190 2400 "${sampled[@]}" faults '*Test,!Connect*Test,!Message*Test,!Stream*Test'
+step faults 190 2400 "${sampled[@]}" faults '*Test,!Connect*Test,!Message*Test,!Stream*Test,!StorageStepsTest'
+step storage 190 1200 evidence/checks/simulation/steps faults StorageStepsTest
 
 part switches
 step sample 110 1200 "${sampled[@]}" switches
@@ -82,12 +83,14 @@ step modules 120 600 evidence/checks/modules/run
 step bundles 100 600 dist/third-party/yjs/run
 
 part compat
+step examples 130 1800 evidence/compat/run examples
 step newest 100 1200 evidence/compat/run newest
 step extended 90 900 evidence/compat/run extended
 step scenarios 140 900 evidence/compat/run scenarios
 step repeated 100 900 evidence/compat/run repeated
 
 part manual
+step tutorials 80 900 evidence/manual/run tutorials
 step guides 80 1200 evidence/manual/run guides '!command-line' '!compute' '!peer-to-peer' '!fleet' '!tunnels' '!troubleshooting' '!webrtc'
 step connecting 80 1200 evidence/manual/run fleet tunnels troubleshooting webrtc
 step figures 120 1200 evidence/manual/run figures peer-to-peer

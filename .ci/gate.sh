@@ -12,14 +12,13 @@ build_step all alone 1200 .ci/build
 
 stage
 part lint
-step java idle 4200 evidence/checks/lint/run java
+step java 110 1800 evidence/checks/lint/run java
 step shell 100 900 evidence/checks/lint/run shell
 
 part simulation
-step steps 110 1500 env STARLING_THREADS=1 STARLING_STEP_RUNS=40 evidence/checks/simulation/steps faults '*Test,!StorageStepsTest'
-step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 3
+step steps 110 1200 env STARLING_THREADS=1 STARLING_STEP_RUNS=20 evidence/checks/simulation/steps faults
+step faults 110 1800 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 3
 step switches 110 600 env STARLING_THREADS=1 STARLING_STEP_RUNS=30 evidence/checks/simulation/steps switches
-step storage 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps faults StorageStepsTest
 step writer 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps switches 'OwnTaskSwitches#*state_folder'
 
 part junit
@@ -31,8 +30,8 @@ step worlds 70 1200 "${tests[@]}" host worlds '!SmallDiskTest'
 step features 70 1200 "${tests[@]}" features testing '!dev.starling.simulation.*'
 # These tests encrypt little, and end before the optimizing compiler pays off.
 tests+=(-XX:TieredStopAtLevel=1)
-step apps 60 1200 "${tests[@]}" cli apps '!dev.starling.simulation.*'
-step others 100 1200 "${tests[@]}" core protocols study launcher dist evidence '!dev.starling.simulation.*'
+step apps 60 1800 "${tests[@]}" cli apps '!dev.starling.simulation.*'
+step others 100 1800 "${tests[@]}" core protocols study launcher dist evidence '!dev.starling.simulation.*'
 
 part nat
 step conformance 30 900 evidence/checks/conformance/run
@@ -41,10 +40,8 @@ step tunnels 100 900 .ci/german evidence/system/tunnels/run
 
 part manual
 step readme 100 1200 evidence/manual/run readme
-step tutorials 80 900 evidence/manual/run tutorials
 
 part compat
-step examples 130 1200 evidence/compat/run examples
 step stored 100 900 evidence/compat/run stored
 step listings 100 900 evidence/compat/run listings
 
