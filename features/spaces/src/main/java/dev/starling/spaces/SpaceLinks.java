@@ -5,6 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.spaces.acts.Body;
 import dev.starling.internal.spaces.sync.Neighbours;
 import dev.starling.internal.spaces.sync.Refusal;
@@ -113,7 +114,9 @@ final class SpaceLinks {
                 }
             });
         }
-        driver.read(() -> surplusStreams(nowNs)).forEach(this::hangUp);
+        for (Stream surplus : driver.read(() -> surplusStreams(nowNs))) {
+            driver.host().eventLoop().execute(() -> hangUp(surplus));
+        }
         return driver.read(neighbours::deadlineNs);
     }
 
@@ -129,13 +132,14 @@ final class SpaceLinks {
                 .toList();
     }
 
-    /** Also closes the connections to that device if nothing else uses them, because their keep-alives are most of the idle traffic. */
+    /** Also closes the connections to that device unless a stream or a tag needs them, because their keep-alives are most of the idle traffic. */
     private void hangUp(Stream stream) {
+        PeerId remote = stream.connection().remote();
         List<Connection> connections = driver.peer().connections().stream()
-                .filter(connection ->
-                        connection.remote().equals(stream.connection().remote()))
+                .filter(connection -> connection.remote().equals(remote))
                 .toList();
-        if (connections.stream().mapToInt(Connection::streamCount).sum() <= 1) {
+        if (connections.stream().mapToInt(Connection::streamCount).sum() <= 1
+                && !InternalHost.of(driver.host()).isValued(remote)) {
             connections.forEach(connection -> InternalConnection.of(connection).retire());
         }
         stream.reset();

@@ -69,6 +69,7 @@ class SpacesTest {
         final SimulatedHost host;
         final Identity identity = world.newIdentity();
         Spaces spaces;
+        Peer peer;
 
         Machine(String name) {
             host = world.newHost(name);
@@ -80,7 +81,7 @@ class SpacesTest {
             host.crash();
             spaces = run(() -> {
                 StateFolder folder = StateFolder.open(host.folder(), warning -> {});
-                Peer peer = world.peer(
+                peer = world.peer(
                         identity,
                         options -> options.srp(false).store(folder.store()).bootstrap(seed.address()));
                 return Spaces.on(peer).onProblem(problems::add);
@@ -152,6 +153,31 @@ class SpacesTest {
         family.document("list").edit(document -> document.text("text").insert(0, "milk"));
         world.run(TIMEOUT);
         assertThat(guests).allMatch(guest -> guest.space().documents().contains("list"));
+    }
+
+    @Test
+    void ending_a_session_closes_its_connection_unless_the_peer_is_protected() {
+        List<Machine> protecting = new ArrayList<>();
+        List<Machine> others = new ArrayList<>();
+        for (int i = 0; i < 14; i++) {
+            Machine guest = new Machine("guest" + i);
+            admit(guest, "Guest " + i, WRITER);
+            guest.peer.tag(ann.id(), "relay", 0, /* protect= */ i % 2 == 0);
+            (i % 2 == 0 ? protecting : others).add(guest);
+        }
+
+        world.run(ofMinutes(7));
+
+        assertThat(protecting)
+                .anyMatch(guest -> !guest.space().connected().contains(ann.id()))
+                .allMatch(this::isConnectedToAnn);
+        assertThat(others).anyMatch(guest -> !isConnectedToAnn(guest));
+    }
+
+    private boolean isConnectedToAnn(Machine guest) {
+        return guest.peer.connections().stream()
+                .anyMatch(
+                        connection -> connection.isOpen() && connection.remote().equals(ann.id()));
     }
 
     private Space admit(Machine guest, String name, Role role) {

@@ -206,6 +206,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public boolean isValued(PeerId peer) {
+        return swarm.isValued(peer);
+    }
+
+    @Override
     public boolean isBootstrapPeer(PeerId peer) {
         return swarm.bootstrap().includes(peer);
     }

@@ -475,6 +475,10 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
         bookPersister.changed();
     }
 
+    boolean isValued(PeerId peer) {
+        return machine.isValued(peer);
+    }
+
     BootstrapDialer bootstrap() {
         return bootstrap;
     }

@@ -144,7 +144,10 @@ public interface InternalHost extends ProtocolHost {
     /** Counts bytes that were written but not delivered. */
     void undelivered(long bytes);
 
-    // ---- bootstrap peers
+    // ---- tags and bootstrap peers
+
+    /** Returns whether a tag protects a peer or gives it a weight, as for a relay or a bootstrap peer. Call this on the host's event loop. */
+    boolean isValued(PeerId peer);
 
     /** Returns the cause and a remedy if the host has bootstrap addresses but no connection at all. */
     Optional<String> bootstrapProblem();

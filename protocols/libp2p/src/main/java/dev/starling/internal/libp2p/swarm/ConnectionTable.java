@@ -70,7 +70,7 @@ final class ConnectionTable {
     }
 
     private boolean isSpare(ConnectionEntry entry) {
-        return spare.test(entry.link) && tags.value(entry.peer) <= 0 && !tags.isProtected(entry.peer);
+        return spare.test(entry.link) && !tags.isValued(entry.peer);
     }
 
     /** The timer for one pair of watermarks. It is scheduled while its direction is above the high one. */

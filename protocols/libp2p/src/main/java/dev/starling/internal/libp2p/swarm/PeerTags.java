@@ -53,6 +53,10 @@ final class PeerTags {
         return ofPeer != null && ofPeer.values().stream().anyMatch(Tag::protect);
     }
 
+    boolean isValued(PeerId peer) {
+        return value(peer) > 0 || isProtected(peer);
+    }
+
     long value(PeerId peer) {
         Map<String, Tag> ofPeer = tags.get(peer);
         return ofPeer == null

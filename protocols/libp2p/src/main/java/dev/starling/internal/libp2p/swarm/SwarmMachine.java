@@ -295,6 +295,11 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         return connections.best(peer).map(entry -> entry.link);
     }
 
+    /** Returns whether a tag protects a peer, or gives it a weight. */
+    public boolean isValued(PeerId peer) {
+        return tags.isValued(peer);
+    }
+
     /** Returns the number of tags that were refused because their table was full. */
     public long refusedTags() {
         return events.get("tags.refused");
