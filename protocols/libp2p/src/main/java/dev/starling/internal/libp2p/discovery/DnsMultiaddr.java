@@ -8,6 +8,8 @@ import dev.starling.encoding.MultiaddrProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A multiaddr that begins with a DNS name.
@@ -19,6 +21,7 @@ import java.util.Optional;
  */
 record DnsMultiaddr(MultiaddrProtocol protocol, String name, List<Component> rest, List<Component> circuit) {
     private static final int NAME_CHARS_MAX = 253;
+    private static final Pattern AUTO_TLS = Pattern.compile("(?i)([0-9a-f-]+)\\.[0-9a-z]+\\.libp2p\\.direct\\.?");
 
     /** Splits {@code address}, or returns empty if it does not begin with a DNS name. */
     static Optional<DnsMultiaddr> of(Multiaddr address) {
@@ -52,6 +55,21 @@ record DnsMultiaddr(MultiaddrProtocol protocol, String name, List<Component> res
     /** Returns the domain name to query (libp2p addressing, dnsaddr). */
     String queryName() {
         return protocol == MultiaddrProtocol.DNSADDR ? "_dnsaddr." + name : name;
+    }
+
+    /** Returns the IP address that a name of AutoTLS contains, as {@code 192-0-2-1.PEER.libp2p.direct} does, if its family is wanted. */
+    Optional<IpAddress> containedIp() {
+        Matcher parts = AUTO_TLS.matcher(name);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        String label = parts.group(1);
+        try {
+            return Optional.of(IpAddress.parse(label.replace('-', label.matches("\\d+(-\\d+){3}") ? '.' : ':')))
+                    .filter(ip -> recordTypes().contains(ip.v4() ? DnsaddrOutput.Kind.A : DnsaddrOutput.Kind.AAAA));
+        } catch (IllegalArgumentException notAnAddress) {
+            return Optional.empty();
+        }
     }
 
     boolean hasValidLength() {

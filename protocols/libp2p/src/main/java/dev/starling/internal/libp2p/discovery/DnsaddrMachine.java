@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +148,11 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
         }
         if (!address.hasValidLength()) {
             addProblem(address.queryName(), "the name exceeds the maximum length of a domain name");
+            return;
+        }
+        Optional<IpAddress> contained = address.containedIp();
+        if (contained.isPresent()) {
+            contained.flatMap(address::withIp).ifPresent(found -> resolve(found, waiter.depth() + 1));
             return;
         }
         for (DnsaddrOutput.Kind kind : address.recordTypes()) {

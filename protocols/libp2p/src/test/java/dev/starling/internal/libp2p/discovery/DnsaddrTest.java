@@ -15,6 +15,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Addresses that begin with a name, against a domain name system that is a table. */
 final class DnsaddrTest {
@@ -111,6 +114,38 @@ final class DnsaddrTest {
     void an_address_without_a_name_stands_for_itself() {
         assertThat(resolution.of("/ip4/192.0.2.1/tcp/1").addresses()).isEqualTo(addresses("/ip4/192.0.2.1/tcp/1"));
         assertThat(resolution.lookups).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dns4, 192-0-2-1, /ip4/192.0.2.1",
+        "dns, 192-0-2-1, /ip4/192.0.2.1",
+        "dns6, 2001-db8--1, /ip6/2001:db8::1",
+        "dns6, 2001-DB8--0, /ip6/2001:db8::",
+        "dns, 0--1, /ip6/::1"
+    })
+    void an_autotls_name_contains_its_address(String protocol, String label, String ip) {
+        String name = label + ".k51qzi5uqu5.libp2p.direct";
+
+        assertThat(resolution
+                        .of("/" + protocol + "/" + name + "/tcp/4001/tls/ws")
+                        .addresses())
+                .isEqualTo(addresses(ip + "/tcp/4001/tls/sni/" + name + "/ws"));
+        assertThat(resolution.lookups).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/dns6/192-0-2-1.k51.libp2p.direct",
+                "/dns4/192-0-2-256.k51.libp2p.direct",
+                "/dns4/k51.libp2p.direct",
+                "/dns4/192-0-2-1.k51.libp2p.direct.example",
+                "/dnsaddr/192-0-2-1.k51.libp2p.direct"
+            })
+    void a_similar_name_is_looked_up(String address) {
+        assertThat(resolution.of(address).addresses()).isEmpty();
+        assertThat(resolution.lookups).hasSize(1);
     }
 
     @Test

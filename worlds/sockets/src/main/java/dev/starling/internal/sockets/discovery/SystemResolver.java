@@ -50,13 +50,17 @@ final class SystemResolver implements AutoCloseable {
      */
     Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super LookupResult> answer) {
         Promise<LookupResult> asked = loop.newPromise();
+        Runnable task = () -> asked.trySuccess(resolve(lookup));
         asked.addListener((Future<LookupResult> done) -> {
             if (done.isSuccess()) {
                 answer.accept(done.getNow());
+            } else {
+                // An abandoned lookup must not delay those behind it.
+                threads.remove(task);
             }
         });
         try {
-            threads.execute(() -> asked.trySuccess(resolve(lookup)));
+            threads.execute(task);
         } catch (RejectedExecutionException tooMany) {
             asked.trySuccess(LookupResult.failed(lookup.lookup(), "too many names are looked up at once"));
         }
