@@ -8,7 +8,6 @@ import dev.starling.internal.ipfs.bitswap.BitswapMessage.Entry;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage.Kind;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage.Payload;
 import dev.starling.internal.ipfs.bitswap.BitswapMessage.Presence;
-import dev.starling.internal.ipfs.ipld.Blocks;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -94,7 +93,7 @@ final class GatewaySource {
         byte[] block = null;
         String failure = null;
         try {
-            block = service.get("/ipfs/" + cid.toV1() + "?format=raw", Blocks.BYTES_MAX);
+            block = service.fetchBlock(cid);
         } catch (PeerException e) {
             host.incrementCounter("bitswap-gateway-failed");
             Optional<Duration> pause = HttpStatusException.retryAfter(e);

@@ -31,7 +31,8 @@ public record ProviderRecord(PeerId peer, List<Multiaddr> addresses, List<String
     private static final int RECORDS_MAX = 100;
     private static final int ADDRESSES_MAX = 32;
     private static final Pattern HTTP = Pattern.compile(
-            "/(?:(?:dns[46]?|ip4)/([A-Za-z0-9.-]+)|ip6/([0-9a-fA-F:]+))/tcp/([0-9]{1,5})/(https|tls/http|http)(?:/p2p/\\w+)?");
+            "/(?:(?:dns[46]?|ip4)/(?<host>[A-Za-z0-9.-]+)|ip6/(?<ip6>[0-9a-fA-F:]+))(?:/tcp/(?<port>[0-9]{1,5}))?"
+                    + "/(?:(?<plain>http)|https|tls(?:/sni/(?<sni>[A-Za-z0-9.-]+))?/http)(?:/p2p/\\w+)?");
 
     /** Decodes a complete response like {@link #read}. */
     public static List<ProviderRecord> decode(byte[] response) {
@@ -110,13 +111,20 @@ public record ProviderRecord(PeerId peer, List<Multiaddr> addresses, List<String
         for (String text : texts) {
             Matcher http = HTTP.matcher(text);
             if (http.matches()) {
-                String host = http.group(1) == null ? "[" + http.group(2) + "]" : http.group(1);
-                gateways.add((http.group(4).equals("http") ? "http://" : "https://") + host + ":" + http.group(3));
+                gateways.add(toUrl(http));
             } else {
                 parsed(Multiaddr::parse, text).ifPresent(addresses::add);
             }
         }
         return new ProviderRecord(peer, List.copyOf(addresses), List.copyOf(gateways));
+    }
+
+    /** A server name replaces the host, because the certificate is issued for it. */
+    private static String toUrl(Matcher http) {
+        boolean plain = http.group("plain") != null;
+        String host = Objects.requireNonNullElse(http.group("host"), "[" + http.group("ip6") + "]");
+        return (plain ? "http://" : "https://") + Objects.requireNonNullElse(http.group("sni"), host) + ":"
+                + Objects.requireNonNullElse(http.group("port"), plain ? "80" : "443");
     }
 
     private static <T> Optional<T> parsed(Function<String, T> parser, String text) {

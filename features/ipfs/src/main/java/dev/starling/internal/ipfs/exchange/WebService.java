@@ -6,10 +6,12 @@ import dev.starling.internal.host.http.HttpStatusException;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.WebQuestion;
+import dev.starling.internal.ipfs.ipld.Blocks;
 import dev.starling.peer.PeerException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -58,18 +60,23 @@ record WebService(LinkDriver http, String base, boolean local, Duration timeout)
     }
 
     /**
-     * Performs a GET request, and blocks until the response is complete. Returns null for the status 404.
+     * Asks a gateway for a block, and blocks until the response is complete. Returns null for the status 404.
      *
      * @throws PeerException for any other failure
      */
-    byte @Nullable [] get(String path, int bytesMax) {
-        WebQuestion request = request(path, bytesMax);
+    byte @Nullable [] fetchBlock(Cid cid) {
+        AtomicReference<byte[]> block = new AtomicReference<>();
         try {
-            return http.fetch(request, timeout);
+            // Some gateways prefer the header to the parameter, and send a CAR file to a client that accepts any type.
+            http.stream(
+                    request("/ipfs/" + cid.toV1() + "?format=raw", Blocks.BYTES_MAX),
+                    "application/vnd.ipld.raw",
+                    timeout,
+                    body -> block.set(body.readAllBytes()));
         } catch (PeerException e) {
             ignoreNotFound(e);
-            return null;
         }
+        return block.get();
     }
 
     /**

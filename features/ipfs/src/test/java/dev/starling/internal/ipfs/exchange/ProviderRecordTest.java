@@ -9,6 +9,7 @@ import dev.starling.encoding.PeerId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProviderRecordTest {
@@ -32,6 +33,20 @@ class ProviderRecordTest {
                 .containsExactly(expected);
         assertThat(decode(RECORD + "\n" + unknown + "\n")).containsExactly(expected);
         assertThat(decode("{\"Providers\":null}")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/dns/a.example/https, https://a.example:443",
+        "/dns/a.example/tls/http, https://a.example:443",
+        "/dns4/a.example/http, http://a.example:80",
+        "/ip6/2001:db8::1/tcp/8080/http, http://[2001:db8::1]:8080",
+        "/ip4/192.0.2.7/tcp/8443/tls/sni/a.example/http, https://a.example:8443"
+    })
+    void each_form_of_an_http_address_names_a_gateway(String address, String url) {
+        assertThat(decode(RECORD.replace("/dns4/example.org/tcp/443/https", address)))
+                .flatExtracting(ProviderRecord::gateways)
+                .containsExactly(url);
     }
 
     @ParameterizedTest
