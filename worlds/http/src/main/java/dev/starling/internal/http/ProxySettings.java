@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Selects a proxy by the environment variables, as curl reads them. */
+/** Selects a proxy by the environment variables, as curl reads them. As in Go, {@code *.DOMAIN} also names a domain. */
 public final class ProxySettings {
     /** Always connects directly. */
     public static final ProxySettings NONE = new ProxySettings(Map.of());
@@ -36,7 +36,8 @@ public final class ProxySettings {
             return Optional.empty();
         }
         String value = value(variable.get());
-        String text = value.contains("://") ? value : "http://" + value;
+        // Desktops such as GNOME write a SOCKS proxy without its version.
+        String text = value.contains("://") ? value.replaceFirst("(?i)^socks://", "socks5h://") : "http://" + value;
         HttpUrl proxy;
         try {
             proxy = HttpUrl.parse(text);
@@ -71,7 +72,7 @@ public final class ProxySettings {
         if (host.matches("[0-9.]+|.*:.*")) {
             return isInNetwork(entry.replaceAll("[\\[\\]]", ""), host);
         }
-        String domain = entry.replaceAll("^\\.|\\.$", "");
+        String domain = entry.replaceAll("^\\*?\\.|\\.$", "");
         String name = host.replaceAll("\\.$", "");
         return name.equals(domain) || name.endsWith("." + domain);
     }

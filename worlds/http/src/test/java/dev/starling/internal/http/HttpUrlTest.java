@@ -54,4 +54,13 @@ class HttpUrlTest {
         assertThat(settings.proxyFor(HttpUrl.parse(url)).map(HttpUrl::origin).orElse(""))
                 .isEqualTo(expected);
     }
+
+    @Test
+    void a_socks_proxy_needs_no_version_and_an_exempt_domain_may_begin_with_a_star() throws IOException {
+        ProxySettings settings = new ProxySettings(Map.of("all_proxy", "socks://all:9/", "no_proxy", "*.example.org"));
+
+        assertThat(settings.proxyFor(HttpUrl.parse("http://a.test")).map(HttpUrl::origin))
+                .hasValue("socks5h://all:9");
+        assertThat(settings.proxyFor(HttpUrl.parse("http://www.example.org"))).isEmpty();
+    }
 }
