@@ -56,6 +56,10 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private static final long FIRST_CHECK_NS = 3 * SECOND;
 
     private static final long CHECK_NS_MAX = 30 * SECOND;
+    /** A client that has waited for long reconnects after this part of that time, because volunteers run the public server. */
+    private static final int WAITED_PER_CHECK = 10;
+
+    private static final long RARE_CHECK_NS_MAX = 600 * SECOND;
     /** The timeout for key confirmation. The other side responds at once unless it has left or used a wrong code. */
     private static final long CONFIRMED_NS_MAX = 60 * SECOND;
     /** Servers allocate the numbers below this first, and reassign each as soon as it is free. */
@@ -82,6 +86,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private long checkNs = FIRST_CHECK_NS;
     private long deadlineNs = Env.NEVER;
     private long takenSinceNs = Env.NEVER;
+    private long waitingSinceNs = Env.NEVER;
     private long freeSinceNs = Env.NEVER;
     private long crowdedSinceNs = Env.NEVER;
     private long confirmedByNs = Env.NEVER;
@@ -167,7 +172,12 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
 
     private void checkLater(Env<? super WormholeOutput> env) {
         boolean checks = !released && (plan.shared() || plan.lasting());
-        deadlineNs = checks ? env.nowNs() + (plan.shared() ? checkNs : CHECK_NS_MAX) : Env.NEVER;
+        waitingSinceNs = Math.min(waitingSinceNs, env.nowNs());
+        long intervalNs = Math.clamp(
+                (env.nowNs() - waitingSinceNs) / WAITED_PER_CHECK,
+                plan.shared() ? checkNs : CHECK_NS_MAX,
+                RARE_CHECK_NS_MAX);
+        deadlineNs = checks ? env.nowNs() + intervalNs : Env.NEVER;
     }
 
     private long retryJitterNs(Env<? super WormholeOutput> env) {
@@ -475,6 +485,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                 mailbox = null;
                 exchange = null;
                 checkNs = FIRST_CHECK_NS;
+                waitingSinceNs = Env.NEVER;
                 side = newSide(env);
                 env.out(new WormholeOutput.Disconnect());
                 disconnected(error, env);

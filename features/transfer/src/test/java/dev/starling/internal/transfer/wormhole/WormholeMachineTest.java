@@ -304,6 +304,20 @@ class WormholeMachineTest {
     }
 
     @Test
+    void a_sender_that_has_waited_for_hours_reconnects_every_ten_minutes_and_is_still_found_at_once() {
+        Side sender = sharing(false);
+        run(2 * 3600);
+        sender.said.clear();
+
+        run(3600);
+
+        assertThat(sender.said).filteredOn(text -> text.contains("\"bind\"")).hasSizeBetween(5, 6);
+        Side receiver = sharing(true);
+        run(1);
+        assertThat(receiver.first(WormholeOutput.Agreed.class)).isPresent();
+    }
+
+    @Test
     void a_server_gets_no_second_guess_by_saying_that_it_is_crowded() {
         Side sender = sharing(false);
         sharing(true);
