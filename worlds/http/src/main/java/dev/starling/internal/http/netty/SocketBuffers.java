@@ -17,13 +17,19 @@ public final class SocketBuffers {
     /** Defers the creation of the pool until its first use. */
     private static final class Pool {
         private static final int PAGE_BYTES = 8192;
+        /** Chunks of 512 KiB instead of 4 MiB, so that all arenas fit into the 10 MiB of direct memory that buildpacks allow. */
+        private static final int SMALL_ORDER = 6;
+
         /** No heap arenas: sockets need direct buffers, and nothing else is allocated here. */
         private static final PooledByteBufAllocator BUFFERS = new PooledByteBufAllocator(
                 true,
                 0,
                 ARENAS,
                 PAGE_BYTES,
-                PooledByteBufAllocator.defaultMaxOrder(),
+                // Netty lowers its default number of arenas until their chunks fit into the JVM's limit.
+                PooledByteBufAllocator.defaultNumDirectArena() < ARENAS
+                        ? Math.min(SMALL_ORDER, PooledByteBufAllocator.defaultMaxOrder())
+                        : PooledByteBufAllocator.defaultMaxOrder(),
                 PooledByteBufAllocator.defaultSmallCacheSize(),
                 PooledByteBufAllocator.defaultNormalCacheSize(),
                 false);
