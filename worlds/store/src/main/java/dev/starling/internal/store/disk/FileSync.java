@@ -179,7 +179,7 @@ public final class FileSync {
         // A pending interrupt would close the channel before the sync.
         boolean interrupted = Thread.interrupted();
         try (FileChannel opened = FileChannel.open(folder, StandardOpenOption.READ)) {
-            entries(opened);
+            entries(folder, opened);
         } catch (AccessDeniedException | NoSuchFileException cannotBeOpened) {
             // Windows opens no folder, and a folder that does not exist has no entries to lose.
         } finally {
@@ -190,11 +190,12 @@ public final class FileSync {
     }
 
     /** Syncs an open folder, if its file system offers that. */
-    public static void entries(FileChannel folder) throws IOException {
+    public static void entries(Path folder, FileChannel opened) throws IOException {
         try {
-            folder.force(true);
+            opened.force(true);
         } catch (IOException e) {
-            if (!meansUnsupported(e)) {
+            // A simulated disk can always sync, and its failures must not lead to a real file.
+            if (!folder.getFileSystem().equals(FileSystems.getDefault()) || !meansUnsupported(e)) {
                 throw e;
             }
         }

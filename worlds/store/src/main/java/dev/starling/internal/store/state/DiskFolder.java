@@ -243,7 +243,7 @@ public final class DiskFolder implements LogFolder {
         // itself.
         if (Platform.of(root).syncsReadOnlyDescriptors()) {
             try (FileChannel channel = FileChannel.open(root, StandardOpenOption.READ)) {
-                FileSync.entries(channel);
+                FileSync.entries(root, channel);
             }
         }
     }
