@@ -51,7 +51,8 @@ public record PublicKey(KeyType type, Bytes data) {
     public static PublicKey of(Bytes encoded) {
         byte[] in = encoded.backingArray();
         if (in.length < 4 || in[0] != TYPE_TAG || in[2] != DATA_TAG || in[1] < 0 || in[1] >= TYPES.length) {
-            throw new IllegalArgumentException("not an encoded public key: " + encoded);
+            throw new IllegalArgumentException("not an encoded public key: " + encoded
+                    + "; for a raw key, such as that of Identity.publicKey, call PublicKey.ed25519");
         }
         long length = Varint.decode(in, 3, in.length);
         int at = 3 + Varint.length(length);

@@ -323,6 +323,9 @@ public interface Peer extends AutoCloseable {
     /** Returns whether {@link #drain} has begun. A handler that serves many requests on one stream should then stop after the current one. */
     boolean isDraining();
 
+    /** Returns whether this peer has ended, through its own {@link #close} or its world's. A loop that retries a call should then stop. */
+    boolean isClosed();
+
     /**
      * Closes this peer: persists its state, closes its sockets and stops its handlers. Blocked calls fail with
      * {@code CLOSED}.

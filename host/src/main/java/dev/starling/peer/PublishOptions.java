@@ -43,8 +43,16 @@ public final class PublishOptions extends ImmutableSettings<PublishOptions> {
         return ttl;
     }
 
-    /** Returns a copy with the given time to live, which is at most 7 days. */
+    /**
+     * Returns a copy with the given time to live.
+     *
+     * @throws IllegalArgumentException unless it is from a millisecond to 7 days
+     */
     public PublishOptions ttl(Duration value) {
+        if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(7)) > 0) {
+            throw new IllegalArgumentException("the time to live must be from a millisecond to 7 days, not " + value
+                    + "; use a space for data that must wait longer");
+        }
         return with(copy -> copy.ttl = value);
     }
 

@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.MessageQueue;
+import dev.starling.internal.transfer.wormhole.WormholePlan;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -77,16 +78,23 @@ public final class TransferOptions {
     /**
      * Sets the number of words in a generated code, from 1 to 16. The default is 2. Each word makes the code 256 times
      * harder to guess.
+     *
+     * @throws IllegalArgumentException if the value is out of range
      */
     public TransferOptions codeWords(int value) {
-        words = value;
+        words = WormholePlan.checkWords(value);
         return this;
     }
 
     /**
      * Sets the number of receivers that may use the code. The default is 1. Receivers exchange pieces with each other.
+     *
+     * @throws IllegalArgumentException if the value is not positive
      */
     public TransferOptions receivers(int value) {
+        if (value < 1) {
+            throw new IllegalArgumentException("a transfer needs at least one receiver, not " + value);
+        }
         receivers = value;
         return this;
     }

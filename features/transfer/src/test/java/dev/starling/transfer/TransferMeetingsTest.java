@@ -54,6 +54,12 @@ class TransferMeetingsTest {
     }
 
     @Test
+    void an_option_is_checked_when_it_is_set() {
+        assertThatThrownBy(() -> new TransferOptions().codeWords(17)).hasMessageContaining("1 to 16 words, not 17");
+        assertThatThrownBy(() -> new TransferOptions().receivers(0)).hasMessageContaining("at least one receiver");
+    }
+
+    @Test
     void strangers_are_not_given_the_number_while_the_receiver_hesitates() {
         try (OutgoingTransfer sending = send();
                 IncomingTransfer getting = get(sending.code())) {

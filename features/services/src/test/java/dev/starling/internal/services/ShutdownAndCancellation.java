@@ -177,9 +177,11 @@ abstract class ShutdownAndCancellation {
         Pending<DrainReport> drain = spawn(() -> server.drain(LONG));
         eventually(server::isDraining);
         assertThat(isRefused()).isTrue();
+        assertThat(server.isClosed()).isFalse();
 
         release.complete(true);
         assertThat(get(call)).isEqualTo(large);
+        eventually(server::isClosed);
         assertThat(get(drain)).isEqualTo(DrainReport.CLEAN);
         assertFails(Code.CLOSED, () -> server.connect(client.peerId(), LONG));
     }

@@ -343,6 +343,11 @@ final class DefaultPeer implements InternalPeer {
     }
 
     @Override
+    public boolean isClosed() {
+        return closedBecause != null;
+    }
+
+    @Override
     public void close() {
         Linger.thenCloseOrFail(List.of(this), this::closeNow);
     }

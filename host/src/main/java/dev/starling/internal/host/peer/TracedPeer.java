@@ -296,6 +296,11 @@ final class TracedPeer implements InternalPeer {
     }
 
     @Override
+    public boolean isClosed() {
+        return peer.isClosed();
+    }
+
+    @Override
     public void close() {
         peer.close();
     }

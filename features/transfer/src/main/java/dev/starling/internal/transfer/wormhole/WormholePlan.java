@@ -33,8 +33,18 @@ public record WormholePlan(
      * @throws IllegalArgumentException if the number of words is out of range
      */
     public WormholePlan {
+        words = checkWords(words);
+    }
+
+    /**
+     * Returns its argument.
+     *
+     * @throws IllegalArgumentException if a code cannot have that many words
+     */
+    public static int checkWords(int words) {
         if (words < 1 || words > WORDS_MAX) {
             throw new IllegalArgumentException("a code has 1 to " + WORDS_MAX + " words, not " + words);
         }
+        return words;
     }
 }
