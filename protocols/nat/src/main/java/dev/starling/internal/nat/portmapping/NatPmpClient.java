@@ -48,7 +48,7 @@ final class NatPmpClient implements MappingProtocol {
             observe(message.get(), nowNs);
             return message.get() instanceof NatPmpMessage.ErrorResponse(int opcode, int result, long since)
                             && opcode == bytes[1]
-                    ? new MappingStep.Refused(reason(result))
+                    ? new MappingStep.Refused(reason(result, outbound))
                     : handler.of(message.get());
         });
     }
@@ -67,11 +67,14 @@ final class NatPmpClient implements MappingProtocol {
     }
 
     /** Describes a result code (RFC 6886 §3.5). */
-    private static String reason(int result) {
+    private static String reason(int result, NatPmpMessage request) {
         return switch (result) {
             case 1 -> "the router does not support this protocol version";
             case 2 -> "the router is configured to refuse port mappings";
-            case 3 -> NO_PUBLIC_ADDRESS;
+            // A mapping is requested only after the router has told its address. miniupnpd also sends this code if it
+            // cannot add a rule.
+            case 3 ->
+                request instanceof NatPmpMessage.MapRequest ? "the router cannot add the mapping" : NO_PUBLIC_ADDRESS;
             case 4 -> "the router has no room for more mappings";
             case 5 -> "the router does not support the request";
             default -> "result " + result;

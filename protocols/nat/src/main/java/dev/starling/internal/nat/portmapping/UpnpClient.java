@@ -93,7 +93,7 @@ final class UpnpClient implements MappingProtocol {
             if (!locations.add(location)) {
                 return null;
             }
-            return UpnpMessages.parseUrl(location, router)
+            return UpnpMessages.parseUrl(location)
                     .map(this::describe)
                     .orElseGet(() -> reject("the device description is not on the router: " + shortened(location)));
         });
@@ -109,25 +109,40 @@ final class UpnpClient implements MappingProtocol {
                     .filter(response -> response.status() == 200)
                     .map(response -> UpnpMessages.controls(response.body(), url, router))
                     .orElseGet(List::of);
-            return all.isEmpty() ? reject("the device description lists no port mapping service") : choose(all);
+            return all.isEmpty()
+                    ? reject("the device description lists no port mapping service")
+                    : choose(all, Optional.empty());
         });
         return describing;
     }
 
-    /** Selects the service that has an external address. A DSL router lists one service for each type of connection. */
-    private MappingStep choose(List<ControlService> left) {
-        control = left.getFirst();
+    /**
+     * Selects the first service with a public address, or else the first with any. A DSL router lists one service for each type of connection,
+     * and those for television or telephony have private addresses.
+     */
+    private MappingStep choose(List<ControlService> left, Optional<ControlService> withPrivateAddress) {
+        ControlService candidate = left.getFirst();
         List<ControlService> others = left.subList(1, left.size());
-        if (others.isEmpty()) {
+        control = candidate;
+        if (others.isEmpty() && withPrivateAddress.isEmpty()) {
             return new MappingStep.Done();
         }
+        Function<Optional<IpAddress>, MappingStep> next = ip -> {
+            if (ip.filter(address -> !address.isPrivate()).isPresent()) {
+                return new MappingStep.Done();
+            }
+            Optional<ControlService> fallback = withPrivateAddress.or(() -> ip.map(any -> candidate));
+            if (!others.isEmpty()) {
+                return choose(others, fallback);
+            }
+            control = fallback.orElse(candidate);
+            return new MappingStep.Done();
+        };
         return invoke(
                 "GetExternalIPAddress",
                 Map.of(),
-                fields -> ip(fields.getOrDefault("NewExternalIPAddress", "")).isPresent()
-                        ? new MappingStep.Done()
-                        : choose(others),
-                code -> choose(others));
+                fields -> next.apply(ip(fields.getOrDefault("NewExternalIPAddress", ""))),
+                code -> next.apply(Optional.empty()));
     }
 
     /** Invokes a SOAP action, and continues with either its output arguments or its error code. */

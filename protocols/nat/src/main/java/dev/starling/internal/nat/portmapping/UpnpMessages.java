@@ -88,21 +88,21 @@ final class UpnpMessages {
     }
 
     /**
-     * Parses a URL, or returns empty unless it points to the router itself. No other host is contacted, whatever the
-     * router sends.
+     * Parses a URL, or returns empty unless it has a private IP address. That may differ from the gateway's, which can float between
+     * routers. The address is discarded, so no other host than the gateway is contacted, whatever the router sends.
      */
-    static Optional<RouterUrl> parseUrl(String location, IpAddress router) {
+    static Optional<RouterUrl> parseUrl(String location) {
         try {
             URI uri = new URI(location);
             boolean onRouter = "http".equalsIgnoreCase(uri.getScheme())
-                    && router.toString().equals(uri.getHost())
+                    && IpAddress.parse(String.valueOf(uri.getHost())).isPrivate()
                     && uri.getPort() != 0
                     && uri.getPort() < 65_536;
             String path = uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery());
             return onRouter && printable(path)
                     ? Optional.of(new RouterUrl(uri.getPort() < 0 ? 80 : uri.getPort(), path.isEmpty() ? "/" : path))
                     : Optional.empty();
-        } catch (URISyntaxException invalid) {
+        } catch (URISyntaxException | IllegalArgumentException invalid) {
             return Optional.empty();
         }
     }
@@ -120,7 +120,7 @@ final class UpnpMessages {
         List<Map<String, String>> elements = XmlFields.of(description).orElseGet(List::of);
         // With URLBase, a UPnP 1.0 device may accept actions on a different port from that of its description.
         RouterUrl root = elements.stream()
-                .flatMap(element -> parseUrl(element.getOrDefault("URLBase", ""), router).stream())
+                .flatMap(element -> parseUrl(element.getOrDefault("URLBase", "")).stream())
                 .findFirst()
                 .orElse(from);
         String base = "http://" + new Endpoint(router, root.port()) + root.path();
@@ -128,9 +128,9 @@ final class UpnpMessages {
         for (Map<String, String> element : elements) {
             String service = element.getOrDefault("serviceType", "");
             String url = element.get("controlURL");
-            if (url != null && service.matches("urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:[12]")) {
+            if (url != null && service.matches("urn:(schemas-upnp|dslforum)-org:service:WAN(IP|PPP)Connection:[12]")) {
                 resolved(base, url)
-                        .flatMap(all -> parseUrl(all, router))
+                        .flatMap(UpnpMessages::parseUrl)
                         .ifPresent(routerUrl -> found.add(new ControlService(routerUrl, service)));
             }
         }

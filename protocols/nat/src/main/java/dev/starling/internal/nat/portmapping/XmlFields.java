@@ -1,6 +1,8 @@
 package dev.starling.internal.nat.portmapping;
 
 import java.io.ByteArrayInputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,14 +32,13 @@ final class XmlFields {
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLInputFactory.IS_COALESCING, true);
         factory.setXMLResolver((publicId, systemId, base, namespace) -> new ByteArrayInputStream(new byte[0]));
-        // XML allows nothing before the declaration, but routers send blank lines there.
-        int start = 0;
-        while (start < document.length && Character.isWhitespace(document[start])) {
-            start++;
-        }
+        // The fields in use are ASCII, so this decoding also serves if a router's name is not valid UTF-8. Routers send
+        // blank lines
+        // before the declaration, and do not escape the ampersands in names.
+        String text = new String(document, StandardCharsets.ISO_8859_1);
+        String wellFormed = text.substring(Math.max(0, text.indexOf('<'))).replaceAll("&(?!#?\\w{1,8};)", "&amp;");
         try {
-            return read(
-                    factory.createXMLStreamReader(new ByteArrayInputStream(document, start, document.length - start)));
+            return read(factory.createXMLStreamReader(new StringReader(wellFormed)));
         } catch (XMLStreamException | RuntimeException malformed) {
             // The JDK's parser throws runtime exceptions for some malformed documents.
             return Optional.empty();

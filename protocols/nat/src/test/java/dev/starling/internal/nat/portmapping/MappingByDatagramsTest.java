@@ -23,6 +23,7 @@ final class MappingByDatagramsTest {
         boolean pcp = true;
         boolean natPmp = true;
         boolean refuses;
+        int natPmpResult = 2;
         int leaseSeconds = 7200;
         long startedNs;
         int asked;
@@ -78,7 +79,7 @@ final class MappingByDatagramsTest {
             return switch (question) {
                 case NatPmpMessage.MapRequest(PortMapping mapping, int outerPort, int lease) ->
                     refuses
-                            ? new NatPmpMessage.ErrorResponse(2, 2, epoch)
+                            ? new NatPmpMessage.ErrorResponse(2, natPmpResult, epoch)
                             : new NatPmpMessage.MapResponse(epoch, mapping, 4001, map(mapping, lease));
                 default -> new NatPmpMessage.AddressResponse(epoch, OUTER);
             };
@@ -301,5 +302,20 @@ final class MappingByDatagramsTest {
                 nested.told(PortMappingEvent.Failed.class).getFirst();
         assertThat(failed.lacksPublicAddress()).isTrue();
         assertThat(failed.reason()).doesNotContain("no room");
+    }
+
+    @Test
+    void a_router_that_tells_its_address_but_cannot_add_a_rule_is_not_blamed_on_a_second_nat() {
+        router.pcp = false;
+        router.natPmp = true;
+        router.refuses = true;
+        router.natPmpResult = 3;
+        open();
+        home.run(Duration.ofMinutes(1));
+
+        PortMappingEvent.Failed failed =
+                home.told(PortMappingEvent.Failed.class).getFirst();
+        assertThat(failed.reason()).contains("the router cannot add the mapping");
+        assertThat(failed.lacksPublicAddress()).isFalse();
     }
 }

@@ -32,6 +32,7 @@ final class MappingByUpnpTest {
     private static final class Router implements Home.Router {
         String location = LOCATION;
         String description = DESCRIPTION;
+        String service = SERVICE;
         boolean chunked;
         boolean onlyMulticast;
         int port = 5000;
@@ -70,8 +71,11 @@ final class MappingByUpnpTest {
             if (text.startsWith("POST /idle ")) {
                 return soap("200 OK", "<NewExternalIPAddress>0.0.0.0</NewExternalIPAddress>");
             }
+            if (text.startsWith("POST /television ")) {
+                return soap("200 OK", "<NewExternalIPAddress>10.9.8.7</NewExternalIPAddress>");
+            }
             assertThat(text).startsWith("POST /ctl HTTP/1.1\r\n");
-            String action = text.replaceAll("(?s).*SOAPACTION: \"" + SERVICE + "#(\\w+)\".*", "$1");
+            String action = text.replaceAll("(?s).*SOAPACTION: \"" + service + "#(\\w+)\".*", "$1");
             calls.add(action + " " + field(text, "NewExternalPort") + " " + field(text, "NewLeaseDuration"));
             return switch (action) {
                 case "GetExternalIPAddress" ->
@@ -168,7 +172,6 @@ final class MappingByUpnpTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "http://192.168.1.66:5000/rootDesc.xml",
                 "http://198.51.100.7/rootDesc.xml",
                 "http://router.example:5000/rootDesc.xml",
                 "https://192.168.1.1/rootDesc.xml",
@@ -249,7 +252,7 @@ final class MappingByUpnpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"192.168.1.1, 6000", "192.168.1.9, 5000"})
+    @CsvSource({"192.168.1.1, 6000", "192.168.1.9, 6000", "198.51.100.7, 5000"})
     void calls_go_to_the_base_that_a_description_names_if_that_is_the_router(String host, int port) {
         String description = DESCRIPTION.replace("</root>", "<URLBase>http://" + host + ":6000</URLBase></root>");
         assertThat(UpnpMessages.controls(bytes(description), new UpnpMessages.RouterUrl(5000, "/"), Home.ROUTER))
@@ -286,6 +289,49 @@ final class MappingByUpnpTest {
     @ValueSource(strings = {"WANIPConnection:1", "WANPPPConnection:1", "InternetGatewayDevice:2", "upnp:rootdevice"})
     void a_router_that_answers_only_one_search_target_is_found(String target) {
         router.target = target;
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @Test
+    void a_service_with_a_public_address_is_preferred() {
+        router.description =
+                DESCRIPTION.replace("Layer3Forwarding", "WANPPPConnection").replace("/wrong", "/television");
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @Test
+    void without_a_public_address_the_service_with_a_private_one_is_used() {
+        router.description = DESCRIPTION
+                .replace("Layer3Forwarding", "WANPPPConnection")
+                .replace("/wrong", "/television")
+                .replace("/ctl", "/idle");
+        open();
+        assertThat(home.told(PortMappingEvent.Opened.class))
+                .extracting(PortMappingEvent.Opened::outer)
+                .containsExactly(new Endpoint(IpAddress.parse("10.9.8.7"), 4001));
+    }
+
+    @Test
+    void a_description_at_another_private_address_is_fetched_from_the_gateway() {
+        router.location = LOCATION.replace("192.168.1.1", "192.168.1.66");
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @Test
+    void a_service_of_the_dsl_forum_is_used() {
+        router.service = SERVICE.replace("schemas-upnp", "dslforum");
+        router.description = DESCRIPTION.replace(SERVICE, router.service);
+        open();
+        assertThat(home.events).containsExactly(opened(4001));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"A&B router", "Röuter", "A &amp; B"})
+    void a_name_that_is_not_well_formed_does_not_matter(String name) {
+        router.description = DESCRIPTION.replace("<device>", "<device><friendlyName>" + name + "</friendlyName>");
         open();
         assertThat(home.events).containsExactly(opened(4001));
     }
