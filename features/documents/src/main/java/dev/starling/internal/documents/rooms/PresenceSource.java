@@ -3,6 +3,7 @@ package dev.starling.internal.documents.rooms;
 import dev.starling.encoding.PeerId;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ sealed interface PresenceSource {
          * Whether the browser has responded to the first message. From then on, its awareness updates may be echoes.
          */
         boolean answered;
+
+        /** The first client that the browser has named, which is its own unless it has none. */
+        OptionalLong firstNamed = OptionalLong.empty();
 
         /** Whether the browser receives the URLs of the room's peers. */
         boolean wantsUrls;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +114,9 @@ final class PresenceTable {
                 && switch (by) {
                     case PresenceSource.Own own -> true;
                     case PresenceSource.Visitor visitor ->
-                        visitor.clients.isEmpty() && update.clock() >= known.clock + (visitor.answered ? 1 : 0);
+                        visitor.clients.isEmpty()
+                                && visitor.firstNamed.equals(OptionalLong.of(update.client()))
+                                && update.clock() >= known.clock + (visitor.answered ? 1 : 0);
                     case PresenceSource.Member member ->
                         known.source instanceof PresenceSource.Member
                                 ? update.clock() >= known.clock

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -378,6 +379,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     /** Handles an awareness update, in which a browser sends its own state and echoes those of others. */
     private void onAwareness(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
         for (ClientState state : ClientState.read(in, presences::hasJsonOf)) {
+            if (from.firstNamed.isEmpty()) {
+                from.firstNamed = OptionalLong.of(state.client());
+            }
             boolean first = !from.clients.contains(state.client());
             if (state.json() != null && state.json().length() > config.stateBytesMax()) {
                 refuse(RoomRefusal.STATE_TOO_LONG, env);

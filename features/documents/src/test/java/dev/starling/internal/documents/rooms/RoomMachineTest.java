@@ -266,6 +266,22 @@ class RoomMachineTest {
     }
 
     @Test
+    void a_tab_whose_first_state_is_overtaken_does_not_take_over_the_other_tab() {
+        give(new RoomInput.Entered(1));
+        shows(1, 10, 5, "{}");
+        // Tabs of one browser repeat each other's states, and the first tab has the faster connection.
+        shows(1, 20, 2, "{}");
+        give(new RoomInput.Entered(2));
+        shows(2, 20, 1, "{}");
+        shows(2, 10, 6, "{}");
+        shows(2, 20, 3, "{}");
+
+        give(new RoomInput.Left(2));
+
+        assertThat(room.shown()).containsOnlyKeys(10L);
+    }
+
+    @Test
     void doors_are_told_to_who_asks_for_them_alone() {
         give(new RoomInput.Entered(1));
         give(new RoomInput.Entered(2));
