@@ -31,10 +31,16 @@ public record Confirmations(Space space, PeerId self, Duration timeout) {
                 .toList();
     }
 
-    /** Gives all devices a short time to confirm everything so far, because a keeper responds before a member behind a NAT. */
+    /**
+     * Gives all devices a short time to connect and to confirm everything so far. A keeper responds before a member behind a NAT, and may
+     * pass on that member's confirmation.
+     */
     public Set<PeerId> survey() {
         Receipt receipt = space.receipt();
-        var _ = receipt.await(progress -> holders(progress).containsAll(others()), briefly());
+        var _ = receipt.await(
+                progress -> holders(progress).containsAll(others())
+                        && space.connected().containsAll(others()),
+                briefly());
         return holders(receipt.progress());
     }
 
