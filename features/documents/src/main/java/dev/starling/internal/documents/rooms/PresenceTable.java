@@ -116,12 +116,20 @@ final class PresenceTable {
                     case PresenceSource.Visitor visitor ->
                         visitor.clients.isEmpty()
                                 && visitor.firstNamed.equals(OptionalLong.of(update.client()))
-                                && update.clock() >= known.clock + (visitor.answered ? 1 : 0);
+                                && (visitor.answered
+                                        ? update.clock() > known.clock
+                                        : update.clock() >= known.clock || isEcho(known, update.client()));
                     case PresenceSource.Member member ->
                         known.source instanceof PresenceSource.Member
                                 ? update.clock() >= known.clock
                                 : update.clock() > known.clock;
                 };
+    }
+
+    /** Returns whether a browser has brought a client that is not its own, as a tab does that repeats the state of a slower tab. */
+    private static boolean isEcho(Presence known, long client) {
+        return known.source instanceof PresenceSource.Visitor holder
+                && !holder.firstNamed.equals(OptionalLong.of(client));
     }
 
     /** Returns the remote peer that has reported a present client. */

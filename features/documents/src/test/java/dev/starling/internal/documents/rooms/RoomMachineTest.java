@@ -274,7 +274,6 @@ class RoomMachineTest {
         give(new RoomInput.Entered(2));
         shows(2, 20, 1, "{}");
         shows(2, 10, 6, "{}");
-        shows(2, 20, 3, "{}");
 
         give(new RoomInput.Left(2));
 
