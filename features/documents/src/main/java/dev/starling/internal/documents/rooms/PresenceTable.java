@@ -126,7 +126,7 @@ final class PresenceTable {
                 };
     }
 
-    /** Returns whether a browser has brought a client that is not its own, as a tab does that repeats the state of a slower tab. */
+    /** Returns whether a client's current source is a browser that only repeats its state, such as another tab with a faster connection. */
     private static boolean isEcho(Presence known, long client) {
         return known.source instanceof PresenceSource.Visitor holder
                 && !holder.firstNamed.equals(OptionalLong.of(client));

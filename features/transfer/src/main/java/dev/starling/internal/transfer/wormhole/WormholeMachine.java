@@ -56,7 +56,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private static final long FIRST_CHECK_NS = 3 * SECOND;
 
     private static final long CHECK_NS_MAX = 30 * SECOND;
-    /** A client that has waited for long reconnects after this part of that time, because volunteers run the public server. */
+    /** The interval grows to the waiting time divided by this number, which limits the load on the public server. */
     private static final int WAITED_PER_CHECK = 10;
 
     private static final long RARE_CHECK_NS_MAX = 600 * SECOND;

@@ -71,8 +71,8 @@ final class NatPmpClient implements MappingProtocol {
         return switch (result) {
             case 1 -> "the router does not support this protocol version";
             case 2 -> "the router is configured to refuse port mappings";
-            // A mapping is requested only after the router has told its address. miniupnpd also sends this code if it
-            // cannot add a rule.
+            // The client requests a mapping only after the router has reported its external address.
+            // miniupnpd also sends this code if it cannot add a rule.
             case 3 ->
                 request instanceof NatPmpMessage.MapRequest ? "the router cannot add the mapping" : NO_PUBLIC_ADDRESS;
             case 4 -> "the router has no room for more mappings";

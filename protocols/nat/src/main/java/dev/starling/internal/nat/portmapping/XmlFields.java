@@ -32,9 +32,8 @@ final class XmlFields {
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLInputFactory.IS_COALESCING, true);
         factory.setXMLResolver((publicId, systemId, base, namespace) -> new ByteArrayInputStream(new byte[0]));
-        // The fields in use are ASCII, so this decoding also serves if a router's name is not valid UTF-8. Routers send
-        // blank lines
-        // before the declaration, and do not escape the ampersands in names.
+        // The fields in use are ASCII, so this decoding also works if a router's name is not valid UTF-8.
+        // Some routers send blank lines before the declaration, or do not escape the ampersands in names.
         String text = new String(document, StandardCharsets.ISO_8859_1);
         String wellFormed = text.substring(Math.max(0, text.indexOf('<'))).replaceAll("&(?!#?\\w{1,8};)", "&amp;");
         try {
