@@ -218,7 +218,8 @@ public final class Presence {
 
     /** Schedules a tick, because the thread that holds the lock has changed the document. */
     void scheduleTick() {
-        if (!tickQueued) {
+        // The handling of a browser's message ends with a tick of its own.
+        if (!tickQueued && !handlingBrowser) {
             tickQueued = true;
             soon.put(new RoomInput.Tick());
         }

@@ -17,13 +17,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A WebSocket of whole messages on a blocking socket, as client or server. One thread reads in {@link #read}, and a thread of the
- * connection writes. Sending is thread-safe and never blocks: messages wait in a queue that a {@link MemoryBudget} bounds.
+ * A WebSocket of whole messages on a blocking socket, as client or server. One thread reads in {@link #read}, and the threads of a
+ * {@link WriteQueue} write. Sending is thread-safe and never blocks: messages wait in a queue that a {@link MemoryBudget} bounds.
  */
 public final class WebSocketConnection implements AutoCloseable {
     private static final int READ_BYTES = 16 << 10;
@@ -34,6 +35,7 @@ public final class WebSocketConnection implements AutoCloseable {
     private static final int FRAME_BYTES = 48;
 
     private static final byte[] NOTHING = {};
+    private static final WriteQueue WRITES = new WriteQueue();
 
     private static final int TRY_AGAIN_LATER = 1013;
     /** The time that the peer has to answer a Close frame. */
@@ -66,12 +68,11 @@ public final class WebSocketConnection implements AutoCloseable {
     private final @Nullable RandomGenerator masks;
 
     private String handshakeResponse = "";
-    private volatile @Nullable Thread writer;
     /** Only the writer uses this. */
     private int bytesSincePing;
 
-    /** Wakes the writer. Unlike {@link Object#wait}, it does not pin a virtual thread on Java 21. */
-    private final Semaphore work = new Semaphore(0);
+    private final Runnable nextWrite = this::writeAndContinue;
+    private final CountDownLatch outputEnded = new CountDownLatch(1);
     /** Guards the fields below. */
     private final Object lock = new Object();
 
@@ -80,6 +81,10 @@ public final class WebSocketConnection implements AutoCloseable {
     private @Nullable Frame pong;
     /** Bytes that are queued, being written or partly received. */
     private int held;
+
+    private boolean started;
+    /** Whether a write is queued or running, or the output has ended. */
+    private boolean writing;
 
     private boolean closing;
     private boolean dropped;
@@ -116,15 +121,12 @@ public final class WebSocketConnection implements AutoCloseable {
         return connection;
     }
 
-    /** Starts the writer thread. On a server, it first completes the handshake. */
+    /** Begins to write. On a server, that first completes the handshake. */
     public void start() {
-        writer = Thread.ofVirtual().name("websocket writer").start(() -> {
-            try {
-                write();
-            } catch (IOException disconnected) {
-                // The reader gets the same error.
-            }
-        });
+        synchronized (lock) {
+            started = true;
+        }
+        wakeWriter();
     }
 
     /** Reads messages until the connection ends. After {@code idleMs} without input it sends a ping, and after twice that it gives up. */
@@ -259,9 +261,13 @@ public final class WebSocketConnection implements AutoCloseable {
     }
 
     private void wakeWriter() {
-        if (work.availablePermits() == 0) {
-            work.release();
+        synchronized (lock) {
+            if (writing || !started) {
+                return;
+            }
+            writing = true;
         }
+        WRITES.add(nextWrite);
     }
 
     /** Tests whether the connection was dropped because the peer reads too slowly. */
@@ -333,55 +339,70 @@ public final class WebSocketConnection implements AutoCloseable {
         }
     }
 
-    /** Writes queued frames until a Close frame has been written or the connection is closed. */
-    void write() throws IOException {
-        OutputStream out = socket.getOutputStream();
-        out.write(handshakeResponse.getBytes(StandardCharsets.ISO_8859_1));
-        List<Frame> batch;
-        do {
-            batch = nextBatch();
-            if (batch.isEmpty()) {
+    private void writeAndContinue() {
+        try {
+            if (!writeBatch()) {
+                outputEnded.countDown();
                 return;
             }
-            try {
-                write(batch, out);
-            } finally {
-                synchronized (lock) {
-                    batch.forEach(this::release);
-                }
+        } catch (IOException disconnected) {
+            // The reader gets the same error.
+            outputEnded.countDown();
+            return;
+        }
+        synchronized (lock) {
+            writing = !closed && (pong != null || !waiting.isEmpty());
+            if (!writing) {
+                return;
             }
-        } while (batch.getLast().opcode != FrameEncoder.CLOSE);
+        }
+        WRITES.add(nextWrite);
+    }
+
+    /** Writes the next frames. Returns false once a Close frame has been written. */
+    boolean writeBatch() throws IOException {
+        OutputStream out = socket.getOutputStream();
+        if (!handshakeResponse.isEmpty()) {
+            out.write(handshakeResponse.getBytes(StandardCharsets.ISO_8859_1));
+            handshakeResponse = "";
+        }
+        List<Frame> batch = nextBatch();
+        if (batch.isEmpty()) {
+            return true;
+        }
+        try {
+            write(batch, out);
+        } finally {
+            synchronized (lock) {
+                batch.forEach(this::release);
+            }
+        }
+        if (batch.getLast().opcode != FrameEncoder.CLOSE) {
+            return true;
+        }
         if (masks == null) {
             // The server closes the TCP connection first (RFC 6455 §7.1.1).
             socket.shutdownOutput();
         }
         socket.setSoTimeout(CLOSE_TIMEOUT_MS);
+        return false;
     }
 
-    /** Waits for frames to write. Returns none once the connection is closed. */
     private List<Frame> nextBatch() {
-        List<Frame> batch = new ArrayList<>();
-        while (true) {
-            synchronized (lock) {
-                if (closed) {
-                    return batch;
-                }
-                if (pong != null) {
-                    Frame answer = pong;
-                    pong = null;
-                    hold(answer);
-                    batch.add(answer);
-                }
-                for (int bytes = 0; !waiting.isEmpty() && bytes < WRITE_BYTES; ) {
-                    batch.add(waiting.remove());
-                    bytes += batch.getLast().payload.length;
-                }
+        List<Frame> batch = new ArrayList<>(2);
+        synchronized (lock) {
+            if (pong != null && !closed) {
+                Frame answer = pong;
+                pong = null;
+                hold(answer);
+                batch.add(answer);
             }
-            if (!batch.isEmpty()) {
-                return batch;
+            for (int bytes = 0; !waiting.isEmpty() && bytes < WRITE_BYTES; ) {
+                batch.add(waiting.remove());
+                bytes += batch.getLast().payload.length;
             }
-            work.acquireUninterruptibly();
         }
+        return batch;
     }
 
     /**
@@ -425,10 +446,13 @@ public final class WebSocketConnection implements AutoCloseable {
     /** Gives the writer a moment to send the last frames, and closes the socket. */
     @Override
     public void close() {
-        Thread writing = writer;
+        boolean flushes;
+        synchronized (lock) {
+            flushes = started && !closed;
+        }
         try {
-            if (writing != null) {
-                writing.join(FLUSH_TIMEOUT_MS);
+            if (flushes) {
+                var unused = outputEnded.await(FLUSH_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -443,7 +467,7 @@ public final class WebSocketConnection implements AutoCloseable {
             waiting.forEach(this::release);
             waiting.clear();
         }
-        wakeWriter();
+        outputEnded.countDown();
         try {
             transport.close();
         } catch (IOException ignored) {

@@ -48,7 +48,9 @@ class WebSocketConnectionTest {
     /** All frames that it writes, as hexadecimal text. */
     private String frames(WebSocketConnection connection) throws Exception {
         connection.dismiss(1000, "");
-        connection.write();
+        while (connection.writeBatch()) {
+            // Each call writes some of the frames.
+        }
         return HexFormat.of().formatHex(written.toByteArray());
     }
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a peer's state in a folder without blocking the peer's event loop. Changes enter a bounded queue, and the
- * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
+ * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability. A change of a
+ * protocol's store is committed at once, unless the previous one was less than those 50 ms ago.
  */
 public final class FolderStore implements GroupStore {
     private static final Pattern STORE_NAME = Pattern.compile("[a-z0-9-]{1,32}");
@@ -49,6 +50,9 @@ public final class FolderStore implements GroupStore {
     private @Nullable Bytes book;
     private @Nullable String bookProblem;
     private boolean protocolStoreChanged;
+    /** The earliest time for the next commit of protocol stores that no caller waits for. */
+    private long protocolStoresDueNs;
+
     private long oldestChangeNs;
     private boolean lost;
     private long dropped;
@@ -79,6 +83,7 @@ public final class FolderStore implements GroupStore {
         this.settings = settings;
         this.warnings = warnings;
         this.runtime = runtime;
+        protocolStoresDueNs = runtime.nowNs();
         lock = runtime.newLock();
         workAvailable = lock.newCondition();
         this.onClose = onClose;
@@ -249,8 +254,10 @@ public final class FolderStore implements GroupStore {
     private void protocolStoreChanged() {
         lock.lock();
         try {
-            protocolStoreChanged = true;
-            workAvailable.signal();
+            if (!protocolStoreChanged) {
+                protocolStoreChanged = true;
+                workAvailable.signal();
+            }
         } finally {
             lock.unlock();
         }
@@ -383,7 +390,10 @@ public final class FolderStore implements GroupStore {
             peers = null;
             book = null;
             bookProblem = null;
-            protocolStoreChanged = false;
+            if (protocolStoreChanged) {
+                protocolStoreChanged = false;
+                protocolStoresDueNs = runtime.nowNs() + settings.commitDelayNs();
+            }
             lost = false;
             return group;
         } finally {
@@ -398,16 +408,15 @@ public final class FolderStore implements GroupStore {
         if (!usable) {
             return Env.NEVER;
         }
-        if (peers != null
-                || book != null
-                || bookProblem != null
-                || protocolStoreChanged
-                || changes.size() >= settings.commitPackets()) {
+        if (peers != null || book != null || bookProblem != null || changes.size() >= settings.commitPackets()) {
             return 0;
         }
         long now = runtime.nowNs();
         long wakeAtNs = writer.wakeAtNs();
         long untilWakeNs = wakeAtNs == Env.NEVER ? Env.NEVER : wakeAtNs - now;
+        if (protocolStoreChanged) {
+            untilWakeNs = Math.min(untilWakeNs, protocolStoresDueNs - now);
+        }
         return changes.isEmpty() ? untilWakeNs : Math.min(untilWakeNs, oldestChangeNs + settings.commitDelayNs() - now);
     }
 }
