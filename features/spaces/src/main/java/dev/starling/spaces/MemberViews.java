@@ -13,10 +13,12 @@ import dev.starling.internal.spaces.sync.Replica;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class MemberViews {
     private final ActLog log;
     private @Nullable Roster listed;
     private List<Member> members = List.of();
+    private Map<PeerId, Member> byDevice = Map.of();
 
     MemberViews(SpaceDriver driver) {
         this.driver = driver;
@@ -43,9 +46,7 @@ final class MemberViews {
             listed = roster;
             Map<Bytes, List<Roster.Seat>> byPerson =
                     roster.seats().stream().collect(Collectors.groupingBy(Roster.Seat::person));
-            members = log.entries().stream()
-                    .map(Entry::id)
-                    .filter(id -> !roster.grantsOf(id, Grant.Kind.PERSON).isEmpty())
+            members = roster.persons().stream()
                     .map(person -> new Member(
                             person.hex(),
                             nameOf(person),
@@ -56,8 +57,21 @@ final class MemberViews {
                                     .toList()))
                     .sorted(Comparator.comparing(Member::name).thenComparing(Member::id))
                     .toList();
+            Map<PeerId, Member> owners = new HashMap<>();
+            for (Member member : members) {
+                member.devices()
+                        .forEach(device ->
+                                owners.merge(device, member, BinaryOperator.maxBy(Comparator.comparing(Member::role))));
+            }
+            byDevice = Map.copyOf(owners);
         }
         return members;
+    }
+
+    /** Returns the member with the highest role among those that have a device. */
+    Optional<Member> memberOf(PeerId device) {
+        var unused = members();
+        return Optional.ofNullable(byDevice.get(device));
     }
 
     private String nameOf(Bytes subject) {

@@ -19,7 +19,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.Inbox;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -253,9 +252,7 @@ public final class Space implements Predicate<PeerId> {
 
     /** Returns the member to which a device belongs. */
     public Optional<Member> memberOf(PeerId device) {
-        return members().stream()
-                .filter(member -> member.devices().contains(device))
-                .max(Comparator.comparing(Member::role));
+        return driver.read(() -> views.memberOf(device));
     }
 
     /** Returns the member to which this device belongs, or empty if it has been removed. */

@@ -29,6 +29,8 @@ public final class ActLog {
     private final Bytes space;
     private final List<Entry> entries = new ArrayList<>();
     private final Map<Bytes, Entry> byId = new HashMap<>();
+    private final Map<Class<? extends Body>, List<Entry>> byKind = new HashMap<>();
+    private final Map<Optional<Bytes>, List<Entry>> namesBySubject = new HashMap<>();
 
     /** @param space the id of the space's first act */
     public ActLog(Bytes space) {
@@ -42,6 +44,18 @@ public final class ActLog {
     /** Returns a view of all acts, each after those that it names. */
     public List<Entry> entries() {
         return Collections.unmodifiableList(entries);
+    }
+
+    /** Returns those of the first {@code size} acts that are of one kind. */
+    List<Entry> all(Class<? extends Body> kind, int size) {
+        return byKind.getOrDefault(kind, List.of()).stream()
+                .takeWhile(entry -> entry.index() < size)
+                .toList();
+    }
+
+    /** Returns the acts that give a name to a person or an invitation, or to the space if the subject is empty. */
+    public List<Entry> namesOf(Optional<Bytes> subject) {
+        return List.copyOf(namesBySubject.getOrDefault(subject, List.of()));
     }
 
     public Optional<Entry> find(Bytes id) {
@@ -77,14 +91,33 @@ public final class ActLog {
         Entry entry = act.seat().isPresent() ? checkMember(act, verified) : checkOutsider(act, verified);
         entries.add(entry);
         byId.put(entry.id(), entry);
+        byKind.computeIfAbsent(entry.body().getClass(), any -> new ArrayList<>())
+                .add(entry);
+        if (entry.body() instanceof Body.Name name) {
+            namesBySubject
+                    .computeIfAbsent(name.subject(), any -> new ArrayList<>(1))
+                    .add(entry);
+        }
         return true;
     }
 
     /** Forgets the latest acts, so that only this many remain. */
     public void truncate(int size) {
         while (entries.size() > size) {
-            byId.remove(entries.removeLast().id());
+            Entry entry = entries.removeLast();
+            byId.remove(entry.id());
+            removeLast(byKind, entry.body().getClass());
+            if (entry.body() instanceof Body.Name name) {
+                removeLast(namesBySubject, name.subject());
+            }
         }
+    }
+
+    private static <K> void removeLast(Map<K, List<Entry>> index, K key) {
+        index.computeIfPresent(key, (same, some) -> {
+            some.removeLast();
+            return some.isEmpty() ? null : some;
+        });
     }
 
     /** Returns the role with which a person came. A keeper never gets another one. */

@@ -12,6 +12,7 @@ import dev.starling.spaces.Role;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,23 +45,29 @@ public final class Roster {
     private static final int KEPT_MAX = 60_000;
 
     private final ActLog log;
-    private final List<Entry> entries;
+    /** The number of acts that the log had. */
+    private final int size;
+
     private final Optional<Entry> ruling;
     private final Map<Grant, List<Entry>> revocations;
     /** The acts that have joined through each invitation and are not late. */
-    private final Map<Bytes, List<Entry>> joins = new HashMap<>();
+    private final Map<Bytes, List<Entry>> joins;
 
     private final BitSet voided;
     /** The live grants of each person, by the ids of their acts. */
-    private final Map<Bytes, List<Grant>> grants = new HashMap<>();
+    private final Map<Bytes, List<Grant>> grants;
 
-    private final SortedMap<Bytes, Seat> seats = new TreeMap<>();
-    private final Map<Bytes, Seat> byDevice = new HashMap<>();
+    private final SortedMap<Bytes, Seat> seats;
+    private final Map<Bytes, Seat> byDevice;
     private final Bytes epoch;
 
     public Roster(ActLog log) {
         this.log = log;
-        entries = List.copyOf(log.entries());
+        size = log.entries().size();
+        joins = new HashMap<>();
+        grants = new HashMap<>();
+        seats = new TreeMap<>();
+        byDevice = new HashMap<>();
         ruling = all(Body.Rule.class).stream()
                 .max(Comparator.comparingLong((Entry entry) -> ((Body.Rule) entry.body()).number())
                         .thenComparing(Entry::id));
@@ -78,9 +85,48 @@ public final class Roster {
         epoch = computeEpoch();
     }
 
+    /** Adds acts that affect no other act and no member, so that only their own validity is new. */
+    private Roster(Roster before, List<Entry> added) {
+        log = before.log;
+        size = before.size + added.size();
+        ruling = before.ruling;
+        revocations = before.revocations;
+        joins = before.joins;
+        grants = before.grants;
+        seats = before.seats;
+        byDevice = before.byDevice;
+        epoch = before.epoch;
+        voided = (BitSet) before.voided.clone();
+        for (Entry entry : added) {
+            voided.set(entry.index(), usesAny(entry, voided) || isOmitted(entry, revocations));
+        }
+    }
+
+    /** Returns the roster of the log, which has only grown since this one was made. */
+    public Roster updated() {
+        List<Entry> added = log.entries().subList(size, log.entries().size());
+        // With a ruling, any act that a revocation keeps may decide which revocations are overruled.
+        return ruling.isEmpty() && added.stream().allMatch(Roster::affectsNobody)
+                ? new Roster(this, added)
+                : new Roster(log);
+    }
+
+    private static boolean affectsNobody(Entry entry) {
+        Body body = entry.body();
+        return entry.person().isEmpty()
+                && (body instanceof Body.Name
+                        || body instanceof Body.Invite
+                        || body instanceof Body.NewKey
+                        || body instanceof Body.ShareKey);
+    }
+
+    private List<Entry> entries() {
+        return log.entries().subList(0, size);
+    }
+
     /** Returns the acts of one kind, in the log's order. */
     public List<Entry> all(Class<? extends Body> kind) {
-        return entries.stream().filter(entry -> kind.isInstance(entry.body())).toList();
+        return log.all(kind, size);
     }
 
     private List<Entry> holdingRevocations() {
@@ -147,13 +193,16 @@ public final class Roster {
     /** Returns the indices of the acts that match, and of all acts that use their grants, directly or not. */
     private BitSet spread(Predicate<Entry> origin) {
         BitSet affected = new BitSet();
-        for (Entry entry : entries) {
-            boolean inherits = !affected.isEmpty()
-                    && entry.uses().stream()
-                            .anyMatch(grant -> affected.get(log.get(grant).index()));
-            affected.set(entry.index(), inherits || origin.test(entry));
+        for (Entry entry : entries()) {
+            affected.set(entry.index(), usesAny(entry, affected) || origin.test(entry));
         }
         return affected;
+    }
+
+    private boolean usesAny(Entry entry, BitSet acts) {
+        return !acts.isEmpty()
+                && entry.uses().stream()
+                        .anyMatch(grant -> acts.get(log.get(grant).index()));
     }
 
     private BitSet contestedJoins(BitSet late) {
@@ -178,7 +227,7 @@ public final class Roster {
     }
 
     private void collectMembers() {
-        List<Entry> granting = entries.stream()
+        List<Entry> granting = entries().stream()
                 .filter(entry -> !entry.person().isEmpty() && isLive(PERSON.of(entry.person())))
                 .sorted(Comparator.comparing(Entry::id))
                 .toList();
@@ -212,7 +261,7 @@ public final class Roster {
 
     private Bytes computeEpoch() {
         SortedSet<Bytes> causes = new TreeSet<>();
-        for (Entry entry : entries) {
+        for (Entry entry : entries()) {
             if (entry.body() instanceof Body.Revoke
                     || entry.body() instanceof Body.Rule
                     || (entry.grants().contains(SEAT) && !seats.containsKey(entry.id()))) {
@@ -229,7 +278,7 @@ public final class Roster {
 
     /** Returns the acts without which a replica would take a seat for live that has ended. */
     public List<Entry> exclusions() {
-        return entries.stream()
+        return entries().stream()
                 .filter(entry -> entry.body() instanceof Body.Revoke
                         || entry.body() instanceof Body.Rule
                         || (entry.body() instanceof Body.Join join && usesLeft(join.invitation()) < 0))
@@ -258,6 +307,11 @@ public final class Roster {
         return grants.getOrDefault(person, List.of()).stream()
                 .filter(grant -> grant.kind() == kind)
                 .toList();
+    }
+
+    /** Returns the persons that are members, in no particular order. */
+    public Set<Bytes> persons() {
+        return Collections.unmodifiableSet(grants.keySet());
     }
 
     /** Returns the seats of all members, ordered by id. */
@@ -300,7 +354,7 @@ public final class Roster {
      * administrators and the oldest others, so that the revocation is never too long.
      */
     public SortedSet<Bytes> actsToKeep(Set<Grant> used) {
-        return entries.stream()
+        return entries().stream()
                 .filter(entry -> !isVoid(entry) && entry.uses().stream().anyMatch(used::contains))
                 // Keys count even if their acts are void.
                 .filter(entry -> !(entry.body() instanceof Body.NewKey || entry.body() instanceof Body.ShareKey))

@@ -171,7 +171,9 @@ public final class Keyring {
     }
 
     private Body.Shares missingShares(Bytes id, Bytes key, Roster roster) {
-        List<Body.Shares> existing = shares.getOrDefault(id, List.of());
+        Set<Map.Entry<Bytes, Bytes>> existing = new HashSet<>();
+        shares.getOrDefault(id, List.of())
+                .forEach(some -> existing.addAll(some.boxes().entrySet()));
         Map<Bytes, Bytes> newBoxes = new TreeMap<>();
         // The space's id stands for the recovery key, so that a keeper and that key suffice when all devices are lost.
         List<Roster.Seat> recipients = new ArrayList<>(roster.seats());
@@ -180,8 +182,7 @@ public final class Keyring {
         for (Roster.Seat seat : recipients) {
             if (seat.role() != Role.KEEPER) {
                 box(key, seat)
-                        .filter(box -> existing.stream()
-                                .noneMatch(some -> box.equals(some.boxes().getOrDefault(seat.id(), Bytes.EMPTY))))
+                        .filter(box -> !existing.contains(Map.entry(seat.id(), box)))
                         .ifPresent(box -> newBoxes.put(seat.id(), box));
             }
         }

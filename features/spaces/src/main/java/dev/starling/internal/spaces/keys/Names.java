@@ -7,6 +7,7 @@ import dev.starling.internal.spaces.acts.Entry;
 import dev.starling.internal.spaces.acts.Roster;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -14,32 +15,42 @@ import java.util.random.RandomGenerator;
 /** The names that administrators have given to a space and its persons, as far as one device can decrypt them. */
 public final class Names {
     private final ActLog log;
-    private final Map<Optional<Bytes>, String> names = new HashMap<>();
+    private final Roster roster;
+    private final Keyring keyring;
+    /** A name is decrypted when it is first needed, because each new act replaces this object. */
+    private final Map<Optional<Bytes>, Optional<String>> names = new HashMap<>();
 
     public Names(ActLog log, Roster roster, Keyring keyring) {
         this.log = log;
-        roster.all(Body.Name.class).stream()
+        this.roster = roster;
+        this.keyring = keyring;
+    }
+
+    /** Returns the acts in effect that name a subject, beginning with the one that prevails. */
+    private List<Body.Name> actsFor(Optional<Bytes> subject) {
+        return log.namesOf(subject).stream()
                 .filter(entry -> !roster.isVoid(entry))
                 .sorted(Comparator.comparingLong((Entry entry) -> ((Body.Name) entry.body()).number())
-                        .thenComparing(Entry::id))
+                        .thenComparing(Entry::id)
+                        .reversed())
                 .map(entry -> (Body.Name) entry.body())
-                .forEach(name -> keyring.key(name.key())
-                        .flatMap(key -> sealOf(key, name.subject()).open((int) name.number(), name.sealed(), 0))
-                        .ifPresent(text ->
-                                names.put(name.subject(), Bytes.wrap(text).text())));
+                .toList();
+    }
+
+    private Optional<String> decrypt(Optional<Bytes> subject) {
+        return actsFor(subject).stream()
+                .flatMap(name -> keyring
+                        .key(name.key())
+                        .flatMap(key -> sealOf(key, subject).open((int) name.number(), name.sealed(), 0))
+                        .stream())
+                .findFirst()
+                .map(text -> Bytes.wrap(text).text());
     }
 
     /** Returns the act that replaces the name of a subject. */
-    public static Body.Name actFor(
-            Optional<Bytes> subject, String name, Bytes key, Keyring keyring, Roster roster, RandomGenerator random) {
-        long number = 1
-                + roster.all(Body.Name.class).stream()
-                        .filter(entry -> !roster.isVoid(entry))
-                        .map(entry -> (Body.Name) entry.body())
-                        .filter(earlier -> earlier.subject().equals(subject))
-                        .mapToLong(Body.Name::number)
-                        .max()
-                        .orElse(0);
+    public Body.Name actFor(Optional<Bytes> subject, String name, Bytes key, RandomGenerator random) {
+        long number =
+                1 + actsFor(subject).stream().mapToLong(Body.Name::number).max().orElse(0);
         Seal seal = sealOf(keyring.key(key).orElseThrow(), subject);
         return new Body.Name(
                 subject,
@@ -53,12 +64,12 @@ public final class Names {
     }
 
     public Optional<String> ofSpace() {
-        return Optional.ofNullable(names.get(Optional.<Bytes>empty()));
+        return names.computeIfAbsent(Optional.empty(), this::decrypt);
     }
 
     /** Returns the name of an invitation or a person. A person without its own name has that of its invitation. */
     public Optional<String> of(Bytes subject) {
-        return Optional.ofNullable(names.get(Optional.of(subject)))
+        return names.computeIfAbsent(Optional.of(subject), this::decrypt)
                 .or(() -> log.get(subject).body() instanceof Body.Join join ? of(join.invitation()) : Optional.empty());
     }
 }

@@ -80,7 +80,8 @@ public final class Administration {
     public void name(Optional<Bytes> subject, String name) {
         require(Role.ADMINISTRATOR, "change a name");
         Bytes key = replica.keyForWriting();
-        replica.author(Names.actFor(subject, name, key, replica.keyring(), replica.roster(), replica.random()));
+        replica.author(
+                new Names(log, replica.roster(), replica.keyring()).actFor(subject, name, key, replica.random()));
     }
 
     public void setRole(Bytes person, Role role) {

@@ -325,7 +325,7 @@ public final class Replica {
             }
         }
         boolean wasMember = seat().isPresent();
-        roster = new Roster(log);
+        roster = roster.updated();
         keyring.update();
         if (wasMember && seat().isEmpty()) {
             // A neighbour that hears of the removal from this device ends the session at the next mark.

@@ -106,15 +106,22 @@ class ExplorationTest {
                 next.set(chain, taken.get(chain) + 1);
                 log.add(chains.get(chain).get(taken.get(chain)), /* verified= */ true);
                 Roster later = visit(log, chains, next, seen);
-                log.truncate(size);
+                assertEqual(roster.updated(), later, log);
                 assertThat(endedSeats(later)).containsAll(ended);
                 assertThat(later.epoch().equals(roster.epoch())
                                 && !endedSeats(later).equals(ended))
                         .as("a key outlives a seat")
                         .isFalse();
+                log.truncate(size);
             }
         }
         return roster;
+    }
+
+    private static void assertEqual(Roster updated, Roster computed, ActLog log) {
+        assertThat(List.copyOf(updated.seats())).isEqualTo(List.copyOf(computed.seats()));
+        assertThat(updated.epoch()).isEqualTo(computed.epoch());
+        assertThat(log.entries()).allMatch(entry -> updated.isVoid(entry) == computed.isVoid(entry));
     }
 
     private static Set<Bytes> endedSeats(Roster roster) {

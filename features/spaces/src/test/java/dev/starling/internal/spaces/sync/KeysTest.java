@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.internal.spaces.acts.Act;
 import dev.starling.internal.spaces.acts.Body;
+import dev.starling.internal.spaces.acts.Roster;
 import dev.starling.internal.spaces.keys.Names;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -198,5 +200,21 @@ class KeysTest {
 
         assertThat(bob.roleOf(ann)).isPresent();
         assertThat(readBy(mal, bob)).isEmpty();
+    }
+
+    @Test
+    void invitations_and_names_do_not_recompute_the_members() {
+        Roster.Seat seat = ann.replica.seat().orElseThrow();
+        List<Bytes> invitations = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            invitations.add(ann.invite(WRITER).invitation());
+            ann.administration.name(Optional.of(invitations.getLast()), "guest " + i);
+        }
+        ann.administration.name(Optional.of(invitations.getFirst()), "renamed");
+
+        assertThat(ann.replica.seat()).containsSame(seat);
+        Names names = new Names(ann.replica.log(), ann.replica.roster(), ann.replica.keyring());
+        assertThat(names.of(invitations.getFirst())).contains("renamed");
+        assertThat(names.of(invitations.getLast())).contains("guest 99");
     }
 }
