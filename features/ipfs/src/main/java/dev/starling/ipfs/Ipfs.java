@@ -34,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * IPFS on one peer: adds content and serves it with Bitswap, and fetches content by CID, IPNS name or DNSLink. Every block is verified against its
@@ -196,7 +195,7 @@ public final class Ipfs {
         Map<Cid, List<Placement>> byRoot = index.byRoot(root -> {
             Set<Multihash> reached = new LinkedHashSet<>();
             try (UnixFs fs =
-                    new UnixFs(exchange.open(root, timeout, (hash, block) -> {}).offline(candidate), limits, null)) {
+                    new UnixFs(exchange.open(root, timeout, (hash, block) -> {}).offline(candidate), limits, decoded)) {
                 DagWalk.run(fs, new Link(root, Bytes.EMPTY, 0), (cid, block) -> reached.add(cid.hash()));
             } catch (PeerException e) {
                 throw e.code() == PeerException.Code.NOT_FOUND
@@ -370,12 +369,12 @@ public final class Ipfs {
 
     /** Begins a series of reads that can be cancelled, without blocking. Providers are looked up for the given root. */
     public IpfsRetrieval retrieve(Cid root) {
-        return new IpfsRetrieval(session(root, decoded));
+        return new IpfsRetrieval(session(root));
     }
 
     /** Like {@link #retrieve}, but uses only the blocks that this peer has. A read that needs another one fails with {@code NOT_FOUND}. */
     public IpfsRetrieval retrieveLocally(Cid root) {
-        UnixFs fs = session(root, decoded);
+        UnixFs fs = session(root);
         fs.session.offline(blocks);
         return new IpfsRetrieval(fs);
     }
@@ -442,10 +441,6 @@ public final class Ipfs {
     }
 
     private UnixFs session(Cid root) {
-        return session(root, null);
-    }
-
-    private UnixFs session(Cid root, @Nullable DecodedNodes shared) {
         return new UnixFs(
                 exchange.open(root, timeout, (hash, block) -> {
                     if (blocks.cache(hash, block)) {
@@ -453,7 +448,7 @@ public final class Ipfs {
                     }
                 }),
                 limits,
-                shared);
+                decoded);
     }
 
     private List<Cid> localEntries(Cid cid) {

@@ -9,7 +9,6 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,15 +25,29 @@ final class OwnBlocks implements LocalBlocks {
     /** One root remembers at most this many files that contain the same block. */
     private static final int COPIES_MAX = 4;
 
-    private record Holder(Cid root, Placement placement) {}
+    /** One place of a block, in a list that begins with the newest. Many versions of a folder may share the block. */
+    private static final class Holder {
+        final Cid root;
+        final Placement placement;
+        /** Stays as it is when this holder is removed, because a reader may be passing through. */
+        volatile @Nullable Holder older;
+
+        @Nullable
+        Holder newer;
+
+        Holder(Cid root, Placement placement) {
+            this.root = root;
+            this.placement = placement;
+        }
+    }
 
     private final ProtocolHost host;
     private final BlockStore store;
     private final Consumer<String> warnings;
-    /** The lists are immutable. Changes hold this object's monitor. */
-    private final Map<Multihash, List<Holder>> holders = new ConcurrentHashMap<>();
+    /** The newest holder of each block. Changes hold this object's monitor. */
+    private final Map<Multihash, Holder> holders = new ConcurrentHashMap<>();
 
-    private final Map<Cid, List<Multihash>> roots = new HashMap<>();
+    private final Map<Cid, List<Holder>> roots = new HashMap<>();
     /** The placements that failed their last read. They are tried again, because a file may come back. */
     private final Set<Placement> failing = ConcurrentHashMap.newKeySet();
 
@@ -51,21 +64,29 @@ final class OwnBlocks implements LocalBlocks {
     synchronized List<Multihash> place(Cid root, List<Placement> placements) {
         displace(root);
         List<Multihash> hashes = new ArrayList<>();
+        List<Holder> added = new ArrayList<>();
         for (Placement placement : placements) {
-            List<Holder> others = holders.getOrDefault(placement.hash(), List.of());
-            List<Holder> own =
-                    others.stream().filter(holder -> holder.root().equals(root)).toList();
-            if (own.isEmpty()) {
+            Holder newest = holders.get(placement.hash());
+            int copies = 0;
+            boolean distinct = true;
+            for (Holder own = newest; own != null && own.root.equals(root); own = own.older) {
+                copies++;
+                distinct &= isInAnotherFile(own.placement, placement);
+            }
+            if (copies == 0) {
                 hashes.add(placement.hash());
             }
-            if (own.size() < COPIES_MAX
-                    && own.stream().allMatch(holder -> isInAnotherFile(holder.placement(), placement))) {
-                List<Holder> all = new ArrayList<>(others);
-                all.addFirst(new Holder(root, placement));
-                holders.put(placement.hash(), List.copyOf(all));
+            if (copies < COPIES_MAX && distinct) {
+                Holder holder = new Holder(root, placement);
+                holder.older = newest;
+                if (newest != null) {
+                    newest.newer = holder;
+                }
+                holders.put(placement.hash(), holder);
+                added.add(holder);
             }
         }
-        roots.put(root, hashes);
+        roots.put(root, added);
         return hashes;
     }
 
@@ -77,20 +98,23 @@ final class OwnBlocks implements LocalBlocks {
 
     /** Stops serving the blocks of a root in place, and returns whether it was served. */
     synchronized boolean displace(Cid root) {
-        List<Multihash> hashes = roots.remove(root);
-        for (Multihash hash : hashes == null ? List.<Multihash>of() : hashes) {
-            List<Holder> rest = new ArrayList<>();
-            for (Holder holder : holders.getOrDefault(hash, List.of())) {
-                if (!holder.root().equals(root)) {
-                    rest.add(holder);
-                } else if (holder.placement() instanceof Placement.InFile range) {
-                    failing.remove(range);
-                    reported.remove(range.file());
-                }
+        List<Holder> own = roots.remove(root);
+        for (Holder holder : own == null ? List.<Holder>of() : own) {
+            Holder older = holder.older;
+            if (older != null) {
+                older.newer = holder.newer;
             }
-            holders.compute(hash, (same, all) -> rest.isEmpty() ? null : List.copyOf(rest));
+            if (holder.newer != null) {
+                holder.newer.older = older;
+            } else {
+                holders.compute(holder.placement.hash(), (same, removed) -> older);
+            }
+            if (holder.placement instanceof Placement.InFile range) {
+                failing.remove(range);
+                reported.remove(range.file());
+            }
         }
-        return hashes != null;
+        return own != null;
     }
 
     @Override
@@ -99,11 +123,11 @@ final class OwnBlocks implements LocalBlocks {
         if (implied != null) {
             return implied.remaining();
         }
-        List<Holder> all = holders.get(hash);
-        if (all == null) {
+        Holder newest = holders.get(hash);
+        if (newest == null) {
             return store.size(hash);
         }
-        return switch (all.getFirst().placement()) {
+        return switch (newest.placement) {
             case Placement.InMemory node -> node.block().remaining();
             case Placement.InFile range -> failing.isEmpty() || !failing.contains(range) ? range.blockBytes() : 0;
         };
@@ -112,9 +136,8 @@ final class OwnBlocks implements LocalBlocks {
     @Override
     public @Nullable ByteBuffer read(Multihash hash) {
         ByteBuffer block = Blocks.implied(hash);
-        for (Iterator<Holder> all = holders.getOrDefault(hash, List.of()).iterator();
-                block == null && all.hasNext(); ) {
-            block = switch (all.next().placement()) {
+        for (Holder holder = holders.get(hash); block == null && holder != null; holder = holder.older) {
+            block = switch (holder.placement) {
                 case Placement.InMemory node -> node.block();
                 case Placement.InFile range -> readVerified(range);
             };

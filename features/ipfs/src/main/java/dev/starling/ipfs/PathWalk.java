@@ -10,6 +10,7 @@ import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import dev.starling.peer.PeerException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -91,8 +92,7 @@ final class PathWalk {
     private Link followEntry(Link directory) {
         Bytes name = segments.get(followed);
         Optional<Link> entry = switch (fs.decode(directory.cid(), read(directory))) {
-            case UnixFsNode.Directory(List<Link> links) ->
-                links.stream().filter(one -> one.name().equals(name)).findFirst();
+            case UnixFsNode.Directory plain -> plain.entry(name);
             case UnixFsNode.Shard shard -> findInShards(directory.cid(), shard, name);
             case UnixFsNode.File file -> throw notFound("is a file, so it has no entry");
             case UnixFsNode.Symlink symlink ->
@@ -110,7 +110,8 @@ final class PathWalk {
             UnixFs.checkShardLevel(cid, usedBits, shard);
             Bytes prefix = Hamt.prefix(Hamt.bucket(hash, usedBits, shard.fanout()), shard.fanout());
             Link link = shard.links().stream()
-                    .filter(one -> one.name().slice(0, prefix.length()).equals(prefix))
+                    .filter(one -> Arrays.equals(
+                            one.name().backingArray(), 0, prefix.length(), prefix.backingArray(), 0, prefix.length()))
                     .findFirst()
                     .orElse(null);
             if (link == null || link.name().length() > prefix.length()) {

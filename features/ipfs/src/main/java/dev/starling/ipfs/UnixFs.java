@@ -42,14 +42,13 @@ final class UnixFs implements AutoCloseable {
 
     final Session session;
     final DagLimits limits;
-    private final @Nullable DecodedNodes decoded;
+    private final DecodedNodes decoded;
     private long shardCount;
     private long listedBytes;
     private long blocks;
     private long contentBytes;
 
-    /** @param decoded the cache for readers that pass through the same nodes repeatedly, or null */
-    UnixFs(Session session, DagLimits limits, @Nullable DecodedNodes decoded) {
+    UnixFs(Session session, DagLimits limits, DecodedNodes decoded) {
         this.decoded = decoded;
         this.session = session;
         this.limits = limits;
@@ -107,7 +106,7 @@ final class UnixFs implements AutoCloseable {
     /** Decodes an entry. A CBOR or JSON block counts as a file whose content is that block, as it does at a gateway. */
     UnixFsNode decode(Cid cid, ByteBuffer block) {
         checkCodec(cid);
-        UnixFsNode node = decoded == null ? null : decoded.get(cid);
+        UnixFsNode node = decoded.get(cid);
         if (node != null) {
             return node;
         }
@@ -117,9 +116,7 @@ final class UnixFs implements AutoCloseable {
             throw invalid(cid, e.getMessage());
         }
         checkLinks(cid, node.links().size());
-        if (decoded != null) {
-            decoded.offer(cid, block.remaining(), node);
-        }
+        decoded.offer(cid, block.remaining(), node);
         return node;
     }
 

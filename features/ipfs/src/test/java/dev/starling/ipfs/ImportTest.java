@@ -15,9 +15,14 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,5 +169,39 @@ class ImportTest extends SimulatedPeers {
                 .toArray();
 
         assertFails(PeerException.Code.PROTOCOL, "names no content", () -> ipfs.importCar(Source.file(rootless)));
+    }
+
+    @Test
+    void a_wide_directory_is_decoded_once_for_all_reads_of_its_files() {
+        Map<String, Source> files = new HashMap<>();
+        for (int i = 0; i < 3_000; i++) {
+            files.put("f" + i, Source.file(new byte[1 + i % 7]));
+        }
+        IpfsPath root = IpfsPath.of(ipfs.add(Source.directory(files)));
+
+        for (IpfsLink link : ipfs.links(root)) {
+            assertThat(ipfs.stat(root.resolve(link.name())).cid()).isSameAs(link.cid());
+        }
+    }
+
+    @Test
+    void a_file_that_many_versions_of_a_folder_share_is_served_until_the_last_one_is_removed() {
+        Source.File shared = Source.file(new byte[100]);
+        IpfsPath path = IpfsPath.of(ipfs.computeCid(shared, ImportProfile.UNIXFS_V1_2025));
+        List<Cid> versions = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            versions.add(ipfs.add(Source.directory(Map.of("a" + i, shared, "b", Source.file(new byte[100])))));
+        }
+        Collections.shuffle(versions, new Random(1));
+
+        try (IpfsRetrieval local = ipfs.retrieveLocally(path.cid().orElseThrow())) {
+            for (Cid version : versions) {
+                assertThat(local.resolve(IpfsPath.of(version).resolve("b")).cid())
+                        .isEqualTo(path.cid().orElseThrow());
+                assertThat(ipfs.block(path).length()).isEqualTo(100);
+                assertThat(ipfs.remove(version)).isTrue();
+            }
+            assertThatThrownBy(() -> local.block(path.cid().orElseThrow())).isInstanceOf(PeerException.class);
+        }
     }
 }
