@@ -4,8 +4,8 @@ import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Deletes the stored secrets of groups. Every failure is a {@link PeerException} with {@code STORAGE}. */
@@ -20,7 +20,7 @@ public final class GroupSecrets {
     public static void delete(NameFolder group, Optional<Path> file) {
         try {
             if (file.isPresent() && group.secretFiles().size() > 1) {
-                Files.delete(file.get());
+                group.forget(List.of(file.get()));
                 FileSync.folder(group.path());
             } else {
                 FileTrees.delete(group.path());

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * The folder in a profile or a state folder for one name of a room, a group or a job. Its file {@code name} holds the name. Each file
- * whose name begins with {@code secret} holds a generated secret, in the form that {@code --secret-file} reads. No file is ever replaced,
+ * whose name begins with {@code secret} holds a generated secret, in the form that {@code --secret-file} reads. Empty files whose names begin
+ * with {@code id-} remember the results of {@link #secretName(String)}. No file is ever replaced,
  * so several processes may use the folder at once. Every failure is a {@link PeerException} with {@code STORAGE}.
  */
 public record NameFolder(UserFolders profile, Kind kind, String name) {
@@ -47,6 +48,7 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
     private static final int SECRET_BYTES = 16;
     private static final Pattern GENERATED = Pattern.compile("[a-z2-7]{26}");
     private static final Pattern SECRET_FILE = Pattern.compile("secret(-[0-9a-f]+)?");
+    private static final String ID_FILE = "id-";
     private static final int READABLE_CHARS_MAX = 24;
     private static final int HASH_BYTES = 12;
     static final int ID_CHARS = 8;
@@ -97,15 +99,40 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         return hash(StretchedKeys.derive(secret, "starling file name\n" + name).hex());
     }
 
+    /**
+     * Like {@link #secretName(String, String)}, but remembers the result, because a list would otherwise stretch a secret for each line.
+     * It does so only for a secret that the folder holds anyway, because a plain hash would help to guess a password.
+     */
+    String secretName(String secret) {
+        String prefix = ID_FILE + hash(secret) + "-";
+        List<Path> known = files(Pattern.compile(prefix + "[0-9a-f]{" + 2 * HASH_BYTES + "}"));
+        if (!known.isEmpty()) {
+            return String.valueOf(known.getFirst().getFileName()).substring(prefix.length());
+        }
+        String derived = secretName(name, secret);
+        try {
+            if (secret.equals(name)
+                    || secretFiles().stream().map(NameFolder::content).anyMatch(secret::equals)) {
+                createFile(path().resolve(prefix + derived), "");
+            }
+        } catch (PeerException readOnlyOrFull) {
+            // The next call derives it again.
+        }
+        return derived;
+    }
+
     /** Returns the files of the secrets, oldest first. There are several if the user has accepted an invitation for a name in use. */
     public List<Path> secretFiles() {
+        return files(SECRET_FILE).stream()
+                .sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified())
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    private List<Path> files(Pattern names) {
         try (Stream<Path> entries = FileTrees.exists(path()) ? Files.list(path()) : Stream.empty()) {
-            return entries.filter(file -> SECRET_FILE
-                            .matcher(String.valueOf(file.getFileName()))
-                            .matches())
-                    .sorted(Comparator.comparingLong(
-                                    (Path file) -> file.toFile().lastModified())
-                            .thenComparing(Comparator.naturalOrder()))
+            return entries.filter(file ->
+                            names.matcher(String.valueOf(file.getFileName())).matches())
                     .toList();
         } catch (IOException e) {
             throw failure("read", path(), e);
@@ -126,6 +153,9 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
             Files.deleteIfExists(marker());
         }
         for (Path file : files) {
+            Files.deleteIfExists(file);
+        }
+        for (Path file : files(Pattern.compile(ID_FILE + ".*"))) {
             Files.deleteIfExists(file);
         }
     }
@@ -171,7 +201,7 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
 
     /** Returns the id that tells a secret from the others of this name, and does not help to guess it. */
     public String idOf(Path secretFile) {
-        return secretName(name, content(secretFile)).substring(0, ID_CHARS);
+        return secretName(content(secretFile)).substring(0, ID_CHARS);
     }
 
     public boolean hasHadSecret() {
@@ -190,6 +220,9 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         create();
         createFile(file, secret + "\n");
         createFile(marker(), "");
+        if (kind != Kind.JOB) {
+            var _ = secretName(secret);
+        }
     }
 
     /** Returns the file that tells a lost secret from one that was never generated. */

@@ -61,7 +61,7 @@ public final class RoomCopies implements AutoCloseable {
     }
 
     static Path folder(NameFolder room, String secret) {
-        return room.path().resolve(NameFolder.secretName(room.name(), secret));
+        return room.path().resolve(room.secretName(secret));
     }
 
     private static Path copy(Path folder, int index) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -86,5 +87,36 @@ class NameFolderTest {
         assertThat(PosixFilePermissions.toString(
                         Files.getPosixFilePermissions(kitchen.secretFiles().getFirst())))
                 .isEqualTo("rw-------");
+    }
+
+    private static List<Path> idFiles(NameFolder folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder.path())) {
+            return files.filter(file -> String.valueOf(file.getFileName()).startsWith("id-"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void a_list_does_not_stretch_a_stored_secret_again() throws IOException {
+        NameFolder birds = folder(NameFolder.Kind.GROUP, "birds");
+        String secret = birds.secretOr(NameFolder.newSecret(random));
+        String derived = NameFolder.secretName("birds", secret);
+        Path remembered = idFiles(birds).getFirst();
+        Path file = birds.secretFiles().getFirst();
+
+        Path marked =
+                Files.move(remembered, Path.of(remembered.toString().replace(derived, "0".repeat(derived.length()))));
+        assertThat(birds.idOf(file)).isEqualTo("00000000");
+
+        Files.delete(marked);
+        assertThat(derived).startsWith(birds.idOf(file));
+        assertThat(idFiles(birds)).containsExactly(remembered);
+    }
+
+    @Test
+    void a_password_leaves_no_hash_that_is_cheap_to_guess() throws IOException {
+        NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
+        RoomCopies.open(kitchen, "correcthorsebatterystaples", _ -> {}).close();
+        assertThat(idFiles(kitchen)).isEmpty();
     }
 }
