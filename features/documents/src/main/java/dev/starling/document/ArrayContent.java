@@ -3,10 +3,13 @@ package dev.starling.document;
 import java.lang.reflect.Array;
 
 /**
- * Content whose units lie in an array of the narrowest possible element type. Appending single units and splitting a
+ * Content whose units lie in an array of the narrowest possible element type. Adding single units at either end and splitting a
  * long run repeatedly do not copy the whole array each time.
  */
 abstract sealed class ArrayContent extends ItemContent permits ItemContent.ValueRun, ItemContent.Text {
+    /** Copying this many units costs less than keeping room before them. */
+    private static final int SHORT_UNITS = 64;
+
     Object units;
     int from;
     int size;
@@ -73,10 +76,29 @@ abstract sealed class ArrayContent extends ItemContent permits ItemContent.Value
             more = (ArrayContent) more.mutable();
             more.widen();
         }
+        if (more.size > size + SHORT_UNITS) {
+            moveBefore(more);
+            return;
+        }
         if (from + size + more.size > Array.getLength(units)) {
             moveTo(size + Math.max(more.size, size / 2));
         }
         System.arraycopy(more.units, more.from, units, from + size, more.size);
+        size += more.size;
+    }
+
+    /** Takes over the array of the longer run that follows. Deleting backwards merges such runs while the deleted content is kept. */
+    private void moveBefore(ArrayContent more) {
+        Object shared = more.units;
+        int start = more.from;
+        if (start < size) {
+            start = size + more.size / 4;
+            shared = array(start + Array.getLength(more.units) - more.from);
+            System.arraycopy(more.units, more.from, shared, start, more.size);
+        }
+        System.arraycopy(units, from, shared, start - size, size);
+        units = shared;
+        from = start - size;
         size += more.size;
     }
 

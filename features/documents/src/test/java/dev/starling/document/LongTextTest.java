@@ -2,6 +2,7 @@ package dev.starling.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.testing.Allocated;
 import dev.starling.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,5 +67,28 @@ class LongTextTest {
             }
         }
         both.forEach(document -> assertThat(document.array("a").toList()).isEqualTo(plain));
+    }
+
+    @Test
+    void deleting_backwards_does_not_copy_the_kept_content_for_each_unit() {
+        Document document = new Document(1);
+        SharedText text = document.text("t");
+        SharedArray list = document.array("a");
+        String whole = "abé€defghi".repeat(2_000);
+        List<String> letters = List.of(whole.split(""));
+        text.insert(0, whole);
+        list.insert(0, letters);
+        UndoHistory history = new UndoHistory(document, List.of(text, list), UndoHistory.Options.DEFAULT, () -> 0);
+
+        long before = Allocated.bytes();
+        for (int at = whole.length() - 1; at >= 0; at--) {
+            text.delete(at, 1);
+            list.delete(at, 1);
+        }
+
+        assertThat(Allocated.bytes() - before).isLessThan(10_000L * whole.length());
+        assertThat(history.undo()).isTrue();
+        assertThat(text).hasToString(whole);
+        assertThat(list.toList()).isEqualTo(letters);
     }
 }
