@@ -253,6 +253,38 @@ class SendCommandsTest {
 
     @Test
     @Tag("system")
+    void after_the_download_the_page_takes_uploads_until_its_visitor_is_done()
+            throws IOException, InterruptedException {
+        Path egg = Files.writeString(folder.resolve("egg.txt"), "blue");
+        Running sending =
+                new Cli().start("send", egg.toString(), "--page", "--port", "0", "--into", folder.toString(), "--json");
+        Map<String, Object> page = Json.object(sending.firstLine());
+        String root = "http://127.0.0.1:" + page.get("port");
+        String told = request("POST", root + "/enter?stays=1", (String) page.get("code"));
+        String key = root + "/k/" + told.replaceAll("(?s)^key=([^&]*)&.*", "$1");
+        assertThat(request("GET", key + "/0", "")).isEqualTo("blue");
+        // Nothing shows that a command has not ended, so the test outwaits the pause after a transfer.
+        Thread.sleep(1500);
+        assertThat(request("PUT", key + "/leave?name=nest.txt&bytes=4&from=0", "hay!"))
+                .isEqualTo("nest.txt");
+        request("POST", key + "/done", "");
+        Result sent = sending.end();
+        assertThat(sent.exitCode()).as(sent.err()).isZero();
+        assertThat(sent.err()).contains("until its visitors press Done");
+    }
+
+    private static String request(String method, String url, String body) throws IOException, InterruptedException {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                    .header("X-Starling", "page")
+                    .method(method, HttpRequest.BodyPublishers.ofString(body))
+                    .build();
+            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        }
+    }
+
+    @Test
+    @Tag("system")
     void a_page_is_served_under_an_allowed_public_name_only() throws IOException, InterruptedException {
         Running sending = new Cli().start("send", "--page", "--port", "0", "--allow-host", "files.test", "--json");
         int port = ((Number) Json.object(sending.firstLine()).get("port")).intValue();

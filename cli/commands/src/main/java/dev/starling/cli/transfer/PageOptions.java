@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 final class PageOptions {
     private static final int PORT = 8801;
     private static final Duration SLICE = Duration.ofMillis(100);
-    /** The number of polls without an upload before the server stops. It bridges the gap between two uploads. */
+    /** The number of polls without a transfer before the server stops. It bridges the gap between two uploads. */
     private static final int QUIET_SLICES = 5;
 
     @Option(
@@ -45,7 +45,8 @@ final class PageOptions {
             order = 5,
             description =
                     "Serve a web page on the local network instead, where any browser can download the files and upload others."
-                            + " The command exits after the number of downloads that --to sets; without files, it runs until Ctrl-C.")
+                            + " The command exits after the number of downloads that --to sets, once its visitors have pressed Done or closed the page;"
+                            + " without files, it runs until Ctrl-C.")
     private boolean wanted;
 
     @Option(
@@ -96,7 +97,7 @@ final class PageOptions {
         }
     }
 
-    /** Serves the page until {@code people} clients have downloaded everything. */
+    /** Serves the page until {@code people} clients have downloaded everything, and all visitors have finished. */
     int serve(CliCommand command, Console console, @Nullable Contents contents, String text, Code code, int people) {
         StopSignal stop = command.shell().handleSignals();
         AtomicInteger done = new AtomicInteger();
@@ -110,12 +111,11 @@ final class PageOptions {
         try (FilePage table = FilePage.open(settings, contents, text, Set.copyOf(hostNames))) {
             printUrl(command, console, table.port(), code);
             boolean ends = contents != null || !text.isEmpty();
-            // A client that has downloaded everything may still be uploading.
-            for (int quiet = 0; !ends || done.get() < people || quiet < QUIET_SLICES; ) {
+            while (!ends || done.get() < people) {
                 stop.within(SLICE);
                 stop.check();
-                quiet = table.isUploading() ? 0 : Math.min(QUIET_SLICES, quiet + 1);
             }
+            awaitVisitors(table, stop, console);
         } catch (IOException e) {
             throw PageHost.cannotListen(settings.host(), settings.port(), e);
         }
@@ -129,6 +129,23 @@ final class PageOptions {
                         + report.suffix());
         report.requireNone(OmissionReport.ADVICE);
         return ExitCode.DONE;
+    }
+
+    /** Everything has arrived by now, so a signal is a failure only if it interrupts a further transfer. */
+    private static void awaitVisitors(FilePage page, StopSignal stop, Console console) {
+        if (page.isOpenInBrowser()) {
+            console.note("everything has been downloaded; the page stays for uploads until its visitors press Done or"
+                    + " close it, or until Ctrl-C");
+        }
+        for (int quiet = 0; quiet < QUIET_SLICES; ) {
+            boolean stopped = stop.within(SLICE);
+            boolean transfers = page.isUploading() || page.isDownloading();
+            if (stopped && !transfers) {
+                return;
+            }
+            stop.check();
+            quiet = transfers || page.isOpenInBrowser() ? 0 : quiet + 1;
+        }
     }
 
     /** A visitor must not place a file where a program would find it, such as a makefile in the current folder. */

@@ -13,6 +13,7 @@ import dev.starling.internal.transfer.web.FilePage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -170,6 +171,55 @@ final class FilesTest {
             Chromium.sees(page, "#state", "The transfer is over");
             assertThat(page.locator("#well:visible, a[href]:visible").count()).isZero();
             Chromium.screenshot(page, "files-ended");
+        }
+    }
+
+    @Test
+    void the_page_counts_as_open_until_its_visitor_presses_done_or_leaves() throws IOException {
+        try (Chromium chromium = Chromium.start();
+                FilePage files = serve(folder.resolve("into"))) {
+            String url = "http://localhost:" + files.port() + "/";
+            Page page = chromium.page(390, 844, ColorScheme.LIGHT);
+            page.navigate(url);
+            page.fill("#code", "Open " + url + "#" + CODE + ".");
+            page.click("#enter button");
+            page.waitForDownload(() -> page.click("#all")).path();
+            assertThat(files.isOpenInBrowser()).isTrue();
+            assertThat(page.locator("#files a").first().boundingBox().height).isGreaterThanOrEqualTo(44);
+            page.click("#done");
+            Chromium.sees(page, "#state", "You have finished");
+            Scripts.eventually(() -> assertThat(files.isOpenInBrowser()).isFalse());
+            page.reload();
+            page.waitForSelector("#done");
+            assertThat(files.isOpenInBrowser()).isTrue();
+            page.navigate("about:blank");
+            Scripts.eventually(() -> assertThat(files.isOpenInBrowser()).isFalse());
+        }
+    }
+
+    @Test
+    void files_that_agree_in_name_size_and_time_are_both_saved_and_a_failed_download_is_reported() throws IOException {
+        Path into = folder.resolve("into");
+        Path[] scans = new Path[2];
+        for (int i = 0; i < scans.length; i++) {
+            scans[i] = Files.createDirectory(folder.resolve("s" + i)).resolve("scan.txt");
+            Files.setLastModifiedTime(Files.writeString(scans[i], "scan" + i), FileTime.fromMillis(1_000_000_000_000L));
+        }
+        try (Chromium chromium = Chromium.start();
+                FilePage files = serve(into)) {
+            Page page = chromium.page(390, 844, ColorScheme.LIGHT);
+            page.navigate("http://localhost:" + files.port() + "/#" + CODE);
+            page.waitForSelector("#done");
+            page.setInputFiles("#choose", scans);
+            Chromium.sees(page, "#sent", "saved as scan.txt", "saved as scan (2).txt");
+            assertThat(into.resolve("scan.txt")).hasContent("scan0");
+            assertThat(into.resolve("scan (2).txt")).hasContent("scan1");
+
+            Files.write(folder.resolve("holiday/song.ogg"), new byte[3_000_001]);
+            page.click("text=song.ogg");
+            Chromium.sees(page, "#why", "The download of song.ogg failed");
+            Chromium.screenshot(page, "files-failed");
+            assertThat(told).filteredOn(line -> line.contains("a file changed")).hasSize(1);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.internal.transfer.web;
 
 import dev.starling.internal.http.HttpExchange;
+import dev.starling.internal.transfer.web.FilePage.Visitor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -11,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Notifies the browsers of a {@link FilePage} of its end by long polling, because a script cannot distinguish a closed
- * port from a lost network. The response has status 410 after the end, and 200 before it.
+ * port from a lost network. The response has status 410 after the end, and 200 before it. It also names a download that
+ * has failed, because a browser does not tell the page about that.
  */
 final class EndNotifier implements AutoCloseable {
     /** This is half of the connections that one address may have. Further requests are answered at once. */
@@ -21,13 +23,13 @@ final class EndNotifier implements AutoCloseable {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final Semaphore slots = new Semaphore(HELD_MAX);
-    private final Map<String, CountDownLatch> held = new ConcurrentHashMap<>();
+    private final Map<Visitor, CountDownLatch> held = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
     /** Holds a request until the end, or until the visitor's next one, so that reloads do not use up connections. */
-    void answer(HttpExchange exchange, String visitor) throws IOException {
+    void answer(HttpExchange exchange, Visitor visitor) throws IOException {
         if (!slots.tryAcquire()) {
-            respond(exchange);
+            respond(exchange, visitor);
             return;
         }
         CountDownLatch release = new CountDownLatch(1);
@@ -36,10 +38,10 @@ final class EndNotifier implements AutoCloseable {
             if (previous != null) {
                 previous.countDown();
             }
-            if (!ended) {
+            if (!ended && !visitor.hasFailedDownload()) {
                 release.await(HOLD.toMillis(), TimeUnit.MILLISECONDS);
             }
-            respond(exchange);
+            respond(exchange, visitor);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -48,9 +50,20 @@ final class EndNotifier implements AutoCloseable {
         }
     }
 
-    private void respond(HttpExchange exchange) throws IOException {
+    /** Answers a visitor's held request at once. */
+    void wake(Visitor visitor) {
+        CountDownLatch release = held.get(visitor);
+        if (release != null) {
+            release.countDown();
+        }
+    }
+
+    private void respond(HttpExchange exchange, Visitor visitor) throws IOException {
         boolean over = ended;
-        FilePage.respondText(exchange, over ? 410 : 200, over ? "ended" : "running");
+        FilePage.respondText(
+                exchange,
+                over ? 410 : 200,
+                over ? "ended" : "failed=" + PageDownloads.encoded(visitor.takeFailedDownload()));
     }
 
     /** Answers the held requests, and waits until the responses are written. */

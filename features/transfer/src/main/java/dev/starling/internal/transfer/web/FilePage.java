@@ -103,6 +103,7 @@ public final class FilePage implements AutoCloseable {
     private final PageDownloads downloads;
     private final PageUploads uploads;
     private final EndNotifier end = new EndNotifier();
+    private final OpenPages pages = new OpenPages(System::nanoTime);
     private final AtomicInteger refused = new AtomicInteger();
 
     private final Map<String, Visitor> visitors = new ConcurrentHashMap<>();
@@ -119,7 +120,7 @@ public final class FilePage implements AutoCloseable {
         server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_FROM_ONE_MAX));
         this.settings = settings;
         this.text = text;
-        downloads = new PageDownloads(contents, settings.watch());
+        downloads = new PageDownloads(contents, settings.watch(), end::wake);
         uploads = new PageUploads(settings.into(), settings.watch());
     }
 
@@ -153,6 +154,16 @@ public final class FilePage implements AutoCloseable {
     /** Tests whether an upload is in progress. */
     public boolean isUploading() {
         return uploads.isUploading();
+    }
+
+    /** Tests whether a download is in progress. */
+    public boolean isDownloading() {
+        return downloads.isDownloading();
+    }
+
+    /** Tests whether a visitor has the page open in a browser and has not pressed its Done button. */
+    public boolean isOpenInBrowser() {
+        return pages.isAnyOpen();
     }
 
     /** Reports refused connections in batches, so that a flood does not fill the terminal. */
@@ -215,23 +226,41 @@ public final class FilePage implements AutoCloseable {
         String path = target.path();
         boolean reads = exchange.method().equals("GET") || exchange.method().equals("HEAD");
         if (path.equals("/enter")) {
-            enter(exchange);
+            enter(exchange, target.query().containsKey("stays"));
         } else if (path.startsWith("/k/")) {
             String[] names = path.split("/", -1);
             Visitor visitor = visitors.get(names[2]);
             if (visitor == null || names.length < 4) {
                 respondText(exchange, 403, "The page was restarted. Enter the code again.");
-            } else if (names[3].equals("leave")) {
-                uploads.answer(exchange, target.query(), visitor);
-            } else if (reads && names[3].equals("end")) {
-                end.answer(exchange, visitor.key);
-            } else if (reads) {
-                downloads.answer(exchange, names[3], visitor);
             } else {
-                rejectMethod(exchange);
+                answerVisitor(exchange, names[3], target, visitor, reads);
             }
         } else if (reads) {
             file(exchange, path.equals("/") ? "index.html" : path.substring(1));
+        } else {
+            rejectMethod(exchange);
+        }
+    }
+
+    private void answerVisitor(
+            HttpExchange exchange, String route, RequestTarget target, Visitor visitor, boolean reads)
+            throws IOException {
+        boolean posts = exchange.method().equals("POST");
+        if (route.equals("leave")) {
+            uploads.answer(exchange, target.query(), visitor);
+        } else if (posts && route.equals("done")) {
+            respondText(exchange, 200, "");
+            pages.finished(visitor.key);
+        } else if (posts && route.equals("closed")) {
+            pages.closed(visitor.key);
+            // Another tab of this visitor then asks again, which shows that it is still open.
+            end.wake(visitor);
+            respondText(exchange, 200, "");
+        } else if (reads && route.equals("end")) {
+            pages.heard(visitor.key);
+            end.answer(exchange, visitor);
+        } else if (reads) {
+            downloads.answer(exchange, route, visitor);
         } else {
             rejectMethod(exchange);
         }
@@ -302,8 +331,10 @@ public final class FilePage implements AutoCloseable {
     /**
      * Checks a typed code. The custom header prevents cross-site requests, because another site cannot send it without
      * a CORS preflight.
+     *
+     * @param stays whether the client is the page's script, which reports when its visitor has finished
      */
-    private void enter(HttpExchange exchange) throws IOException {
+    private void enter(HttpExchange exchange, boolean stays) throws IOException {
         if (!exchange.method().equals("POST") || exchange.header("x-starling").isEmpty()) {
             respondText(exchange, 400, "enter the code on the page");
             return;
@@ -333,6 +364,9 @@ public final class FilePage implements AutoCloseable {
             visitor = new Visitor(Token.random(), address.getHostAddress(), downloads.files());
             visitors.put(visitor.key, visitor);
             settings.watch().entered(visitor.address);
+        }
+        if (stays) {
+            pages.opened(visitor.key);
         }
         respondText(exchange, 200, downloads.list(visitor, settings.from(), text));
         if (downloads.files() == 0 && !text.isEmpty() && visitor.hasJustCompleted()) {
@@ -384,6 +418,8 @@ public final class FilePage implements AutoCloseable {
         private final Map<Integer, NavigableMap<Long, Long>> parts = new HashMap<>();
 
         private boolean completionReported;
+        /** The name of a download that has failed since the page last asked, or the empty string. */
+        private String failedDownload = "";
 
         Visitor(String key, String address, int files) {
             this.key = key;
@@ -416,6 +452,20 @@ public final class FilePage implements AutoCloseable {
                 own.pollLastEntry();
             }
             return false;
+        }
+
+        synchronized void downloadFailed(String name) {
+            failedDownload = name;
+        }
+
+        synchronized boolean hasFailedDownload() {
+            return !failedDownload.isEmpty();
+        }
+
+        synchronized String takeFailedDownload() {
+            String name = failedDownload;
+            failedDownload = "";
+            return name;
         }
 
         synchronized void hasAll() {

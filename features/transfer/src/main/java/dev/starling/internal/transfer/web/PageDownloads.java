@@ -21,6 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -41,8 +45,13 @@ final class PageDownloads {
     private final @Nullable Contents contents;
     private final Listener watch;
     private final List<File> files = new ArrayList<>();
+    private final Consumer<Visitor> onFailure;
+    private final AtomicInteger running = new AtomicInteger();
+    /** The downloads whose failure has been reported. A browser repeats a failed download several times. */
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    PageDownloads(@Nullable Contents offered, Listener watch) {
+    PageDownloads(@Nullable Contents offered, Listener watch, Consumer<Visitor> onFailure) {
+        this.onFailure = onFailure;
         contents = offered == null ? null : offered.withoutLinks();
         this.watch = watch;
         long at = 0;
@@ -88,12 +97,37 @@ final class PageDownloads {
     void answer(HttpExchange exchange, String which, Visitor person) throws IOException {
         Contents all = contents;
         if (all != null && which.equals(ZIP)) {
-            zip(exchange, all, person);
+            run(all.listing().name() + ".zip", person, () -> zip(exchange, all, person));
         } else if (all != null && which.matches("[0-9]{1,7}") && Integer.parseInt(which) < files.size()) {
-            file(exchange, all, Integer.parseInt(which), person);
+            int number = Integer.parseInt(which);
+            run(files.get(number).entry.path(), person, () -> file(exchange, all, number, person));
         } else {
             FilePage.respondText(exchange, 404, "not found");
         }
+    }
+
+    private interface Download {
+        void send() throws IOException;
+    }
+
+    /** A failure leaves the response incomplete, so that no client takes it for the file. */
+    private void run(String name, Visitor person, Download download) throws IOException {
+        running.incrementAndGet();
+        try {
+            download.send();
+        } catch (PeerException e) {
+            if (reported.add(name)) {
+                watch.problem(String.valueOf(e.getMessage()));
+            }
+            person.downloadFailed(VisibleText.inline(name));
+            onFailure.accept(person);
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    boolean isDownloading() {
+        return running.get() > 0;
     }
 
     private static Map<String, String> headers(String name) {
@@ -143,7 +177,7 @@ final class PageDownloads {
     }
 
     /**
-     * Copies a range. The last bytes are sent only if the file is unchanged, because an aborted download is better than
+     * Copies a range. The first and the last bytes are sent only if the file is unchanged, because an aborted download is better than
      * a corrupt one.
      */
     private void copy(Contents all, Listing.Entry entry, long at, long bytes, OutputStream out, LongConsumer leaving)
@@ -156,7 +190,7 @@ final class PageDownloads {
                 int count = (int) Math.min(buffer.length, bytes - done);
                 all.read(at + done, buffer, 0, count);
                 done += count;
-                Optional<String> changed = done == bytes ? all.changed(entry) : Optional.empty();
+                Optional<String> changed = done == count || done == bytes ? all.changed(entry) : Optional.empty();
                 if (changed.isPresent()) {
                     throw new PeerException(
                             PeerException.Code.STORAGE,

@@ -33,8 +33,12 @@ final class PageUploads implements AutoCloseable {
     private static final int NAME_CHARS_MAX = 1000;
     private static final int AT_ONCE_MAX = 100;
 
-    /** Identifies an upload by the client's address and the file's name, length and modification time. */
-    private record UploadKey(String who, String name, long bytes, OptionalLong modifiedMs) {}
+    /**
+     * Identifies an upload by the client's address and the file's name, length and modification time.
+     *
+     * @param checksum a value that the client has computed from the whole content, or the empty string
+     */
+    private record UploadKey(String who, String name, long bytes, OptionalLong modifiedMs, String checksum) {}
 
     /** An incomplete upload. */
     private static final class Upload {
@@ -88,8 +92,15 @@ final class PageUploads implements AutoCloseable {
             FilePage.respondText(exchange, 400, "an upload needs a name and a length");
             return;
         }
-        UploadKey key = new UploadKey(person.address, name, bytes, modifiedMs);
-        String taken = completedName(key);
+        String checksum = query.getOrDefault("checksum", "");
+        if (!checksum.matches("[0-9a-f]{0,64}")) {
+            FilePage.respondText(exchange, 400, "a checksum must have at most 64 hexadecimal digits in lower case");
+            return;
+        }
+        UploadKey key = new UploadKey(person.address, name, bytes, modifiedMs, checksum);
+        // Without a checksum, content that is sent again may be that of another file, and must not be dropped.
+        boolean mayDiffer = checksum.isEmpty() && exchange.bodyBytes() > 0;
+        String taken = mayDiffer ? null : completedName(key);
         if (taken != null) {
             FilePage.respondText(exchange, 200, exchange.method().equals("PUT") ? taken : Long.toString(bytes));
             return;
@@ -144,6 +155,7 @@ final class PageUploads implements AutoCloseable {
         Upload begun = new Upload(place.part(listing), listing, place.target());
         // This marks the listing as one that carries times.
         begun.part.folderMode(0);
+        completed.remove(key);
         uploads.put(key, begun);
         return begun;
     }
@@ -161,13 +173,13 @@ final class PageUploads implements AutoCloseable {
 
     /**
      * A partial file is recognized by the path and length of the listing's entry, and no hash verifies an upload. The path therefore
-     * includes the modification time, so that an edited file is not appended to the beginning of its earlier version.
+     * includes the modification time and the checksum, so that an edited file is not appended to the beginning of its earlier version.
      */
     private static Listing listing(UploadKey key) {
         long modifiedMs = key.modifiedMs.orElse(0);
         // The time 0 counts only beside a mode. This one leaves the permissions to the umask.
         int mode = key.modifiedMs.isPresent() ? 0666 : 0;
-        String version = key.name + "@" + modifiedMs;
+        String version = key.name + "@" + modifiedMs + (key.checksum.isEmpty() ? "" : "-" + key.checksum);
         return new Listing(key.name, false, List.of(new Listing.Entry(version, false, key.bytes, mode, modifiedMs)));
     }
 

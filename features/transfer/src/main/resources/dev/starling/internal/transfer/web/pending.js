@@ -23,11 +23,9 @@ async function run(request) {
   }
 }
 
-export const idOf = file => JSON.stringify([file.name, file.size, file.lastModified]);
-
 /** Stores an upload for the visitor with this key. The name is stored first, because the copy may exceed the quota. */
-export function remember(file, key) {
-  const record = { id: idOf(file), name: file.name, key };
+export function remember(id, file, key) {
+  const record = { id, name: file.name, key };
   run(store => store.put(record));
   if (file.size <= COPY_BYTES_MAX) {
     run(store => store.put({ ...record, file }));

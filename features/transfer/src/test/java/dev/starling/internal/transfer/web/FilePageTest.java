@@ -447,4 +447,12 @@ class FilePageTest implements FilePage.Listener {
                 .filteredOn(client -> !FilePage.isInLocalNetwork(IpAddress.parse(client), own))
                 .containsExactly("192.0.2.8", "2001:db8:0:1::9");
     }
+
+    @Test
+    void a_program_that_uploads_another_file_of_the_same_name_and_size_loses_neither() throws Exception {
+        String path = leaving(enter().getFirst().get("key"), "scan.txt", 4);
+        assertThat(leave(path, "AAAA").body()).isEqualTo("scan.txt");
+        assertThat(leave(path, "BBBB").body()).isEqualTo("scan (2).txt");
+        assertThat(into.resolve("scan (2).txt")).hasContent("BBBB");
+    }
 }
