@@ -133,7 +133,9 @@ for browser in chromium firefox; do
 done
 
 part rooms
-step chromium 120 900 evidence/system/rooms/run --rest '!RoomScaleTest'
-step firefox 140 1200 env EVIDENCE_BROWSER=firefox evidence/system/rooms/run
+step chromium 120 900 evidence/system/rooms/run --rest '!RoomScaleTest,!RoomAddressTest,!RoomAnchorsTest'
+step firefox 140 1200 env EVIDENCE_BROWSER=firefox evidence/system/rooms/run '!RoomAddressTest,!RoomAnchorsTest'
+step visitors-chromium 60 900 evidence/system/rooms/run --rest RoomAddressTest,RoomAnchorsTest
+step visitors-firefox 90 900 env EVIDENCE_BROWSER=firefox evidence/system/rooms/run RoomAddressTest,RoomAnchorsTest
 step webrtc-chromium 100 900 evidence/interop/webrtc/run --rest
 step webrtc-firefox 130 900 env EVIDENCE_BROWSER=firefox evidence/interop/webrtc/run

@@ -49,6 +49,10 @@ class CursorsCommandTest {
         String door = "http://127.0.0.1:" + page.get("port");
         assertThat(page).containsEntry("room", "our kitchen").containsEntry("url", door + "/our%20kitchen");
         assertThat(get(String.valueOf(page.get("url")))).contains("/-/page.js");
+        assertThat(get(door + "/")).contains("data-home=\"our%20kitchen\"");
+        assertThat(URI.create(door + "/").toURL().openConnection().getHeaderField("Access-Control-Allow-Origin"))
+                .as("other sites must not learn the name of an open room")
+                .isNull();
         for (String file :
                 new String[] {"page.js", "cursors.js", "room.js", "yjs.js", "style.css", "yjs-license.txt"}) {
             assertThat(get(door + "/-/" + file)).as(file).isNotEmpty();

@@ -129,6 +129,13 @@ public final class Presence {
         return all;
     }
 
+    /** Returns the size of {@link #states()}, without parsing the states. */
+    public int userCount() {
+        synchronized (lock) {
+            return room.clientCount();
+        }
+    }
+
     @SuppressWarnings("unchecked") // The room accepts only JSON objects, and their keys are strings.
     private static Map<String, @Nullable Object> fields(String json) {
         return Json.parse(json) instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();

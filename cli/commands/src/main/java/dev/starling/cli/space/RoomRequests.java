@@ -139,9 +139,10 @@ public final class RoomRequests {
                 Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
         AtomicReference<String> url = new AtomicReference<>("");
         RoomPage page = new RoomPage(
-                () -> String.valueOf(url.get()),
-                name -> QrCodeRenderer.svg(url.get() + "/" + name),
-                given -> isPassword.test(given) ? "[]" : "");
+                        () -> String.valueOf(url.get()),
+                        name -> QrCodeRenderer.svg(url.get() + "/" + name),
+                        given -> isPassword.test(given) ? "[]" : "")
+                .homeRoom(room, /* hasPassword= */ true);
         int port = Integer.parseInt(request.argument(4));
         RoomServer.Settings listener =
                 RoomServer.Settings.of(request.argument(3), port).origins(Set.copyOf(request.argumentsFrom(6)));
@@ -168,7 +169,7 @@ public final class RoomRequests {
                     () -> request.events()
                             .accept(Message.of(
                                     PEOPLE,
-                                    String.valueOf(presence.states().size()),
+                                    String.valueOf(presence.userCount()),
                                     String.valueOf(presence.browserCount()))));
         } catch (IOException e) {
             throw new IllegalStateException(

@@ -250,9 +250,10 @@ public final class CursorsCommand extends CliCommand {
         AtomicInteger bound = new AtomicInteger();
         Supplier<String> url = () -> reachedAt(bound.toString()).getFirst();
         RoomPage page = new RoomPage(
-                url,
-                name -> QrCodeRenderer.svg(url.get() + "/" + name),
-                given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "");
+                        url,
+                        name -> QrCodeRenderer.svg(url.get() + "/" + name),
+                        given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "")
+                .homeRoom(room, !password.isEmpty());
         RoomServer.Settings listener = RoomServer.Settings.of(host.toString(), port)
                 .origins(allowed())
                 .refused(why -> noteOnce("refused a browser: " + why, console));
@@ -411,7 +412,7 @@ public final class CursorsCommand extends CliCommand {
 
     /** Prints the numbers of people and browsers if they have changed, ignoring other presence updates. */
     private void people(Presence presence, AtomicLong last, Console console) {
-        int people = presence.states().size();
+        int people = presence.userCount();
         int browsers = presence.browserCount();
         if (last.getAndSet((long) people << Integer.SIZE | browsers) != ((long) people << Integer.SIZE | browsers)) {
             console.out().lineNow(new PeopleEvent(room, people, browsers));

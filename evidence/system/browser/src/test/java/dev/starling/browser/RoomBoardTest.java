@@ -103,4 +103,22 @@ final class RoomBoardTest extends RoomFixture {
                 .isEqualTo(List.of("desk.png", "11,114,133,255", "255,255,255,255"));
         assertThat(browser.errors()).isEmpty();
     }
+
+    @Test
+    void a_stroke_that_another_visitor_has_cleared_and_restored_can_be_undone() {
+        drag(0.1, 0.8, 0.5, 0.7, 0.9, 0.8);
+        RoomPage.awaitAcknowledged(ann);
+        bothHave(STROKES, js(ann, STROKES));
+        ben.click("#clear");
+        ben.click("#clear-confirm");
+        bothHave(STROKES, 0);
+        assertThat(ann.isDisabled("#undo")).isTrue();
+        ben.click("#undo");
+        bothHave(INKS, "0");
+        ann.click("#undo");
+        bothHave(STROKES, 0);
+        assertThat(ann.isDisabled("#undo")).isTrue();
+        ann.click("#redo");
+        bothHave(INKS, "0");
+    }
 }

@@ -53,4 +53,26 @@ final class RoomChatTest extends RoomFixture {
             assertThat(List.of(after.x - before.x, after.y - before.y)).containsExactly(200.0, 150.0);
         });
     }
+
+    @Test
+    void earlier_messages_can_be_read_and_stay_in_place_when_new_ones_arrive() {
+        Page ann = visit(serve("desk"), "Ann", PHONE);
+        js(
+                ann,
+                RoomPage.DOCUMENT
+                        + ".getArray('chat').push(Array.from({ length: 430 }, (_, i) => ({ text: `line ${i + 1}.` })))");
+        sees(ann, "#earlier", "230");
+        ann.locator("#earlier").scrollIntoViewIfNeeded();
+        Chromium.screenshot(ann, "room-earlier");
+        double before = ann.getByText("line 231.").boundingBox().y;
+        ann.dispatchEvent("#earlier", "click");
+        awaitCount(ann, "#lines li", 400);
+        assertThat(Math.abs(ann.getByText("line 231.").boundingBox().y - before))
+                .isLessThan(2);
+        ann.click("#earlier");
+        sendLine(ann, "new");
+        awaitCount(ann, "#lines li", 431);
+        sees(ann, "#lines li:first-child", "line 1.");
+        assertThat(ann.isVisible("#earlier")).isFalse();
+    }
 }

@@ -68,9 +68,7 @@ final class RoomCursorsTest extends RoomFixture {
 
     @Test
     void a_cursor_follows_a_scrolled_box_and_its_label_stays_within_the_window() throws IOException {
-        openBlog(
-                "<div id=box data-cursors style=height:200px;overflow:auto><div style=height:900px></div></div>",
-                SMALL);
+        openBlog("<div id=box style=height:200px;overflow:auto><div style=height:900px></div></div>", SMALL);
         ann.mouse().move(100, 100);
         benSees(".cursor:not(.away)", box -> Math.abs(box.y - 100) < 2);
         js(ann, "box.scrollTo(0, 300)");

@@ -10,11 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Page;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
@@ -79,27 +76,6 @@ final class RoomFailoverTest extends RoomFixture {
                 }""");
         first.process().kill();
         awaitValue(ann, "starlingRoom.connected && starlingRoom.server", secondUrl);
-    }
-
-    private SSLContext selfSigned() throws IOException, GeneralSecurityException {
-        Path store = folder.resolve("proxy.p12");
-        String password = "password";
-        Host.LOCAL.run(
-                System.getProperty("java.home") + "/bin/keytool",
-                "-genkeypair",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=localhost",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                password);
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(keys.getKeyManagers(), null, null);
-        return tls;
     }
 
     @Test

@@ -10,10 +10,15 @@ import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 
 /** The base of the tests of evidence/system/rooms/run: peers on loopback that serve rooms, and pages that visit them. */
@@ -74,6 +79,27 @@ abstract class RoomFixture extends ProcessFixture {
             all.add(serve(room, concat(options, "--bootstrap", all.getFirst().address())));
         }
         return all;
+    }
+
+    final SSLContext selfSigned() throws IOException, GeneralSecurityException {
+        Path store = folder.resolve("proxy.p12");
+        String password = "password";
+        Host.LOCAL.run(
+                System.getProperty("java.home") + "/bin/keytool",
+                "-genkeypair",
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=localhost",
+                "-keystore",
+                store.toString(),
+                "-storepass",
+                password);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), null, null);
+        return tls;
     }
 
     final Site site() throws IOException {

@@ -27,6 +27,8 @@ public final class RoomPage {
     private final Supplier<String> address;
     private final UnaryOperator<String> picture;
     private final UnaryOperator<String> ice;
+    /** The attributes of the root element that name the home room. */
+    private final String homeAttributes;
 
     /**
      * Creates the page.
@@ -46,15 +48,45 @@ public final class RoomPage {
      *     string to deny access
      */
     public RoomPage(Supplier<String> address, UnaryOperator<String> picture, UnaryOperator<String> ice) {
+        this(address, picture, ice, "");
+    }
+
+    private RoomPage(
+            Supplier<String> address, UnaryOperator<String> picture, UnaryOperator<String> ice, String homeAttributes) {
+        this.homeAttributes = homeAttributes;
         this.address = address;
         this.picture = picture;
         this.ice = ice;
     }
 
+    /**
+     * Returns a copy for a server that exists for one room. The path {@code /} then leads to that room, and the page of any other room
+     * says that it is separate and links to it. Everyone who can open the page learns the room's name.
+     *
+     * @param hasPassword whether the room has a password; if it has none, a link with a password names another room
+     */
+    public RoomPage homeRoom(String name, boolean hasPassword) {
+        String attributes = " data-home=\"" + encoded(name) + "\" data-open=\"" + !hasPassword + "\"";
+        return new RoomPage(address, picture, ice, attributes);
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private WebAnswer index() {
+        WebAnswer file = file("index.html");
+        if (!(file instanceof WebAnswer.Content content)) {
+            return file;
+        }
+        String html = new String(content.body(), StandardCharsets.UTF_8).replace("<html", "<html" + homeAttributes);
+        return content("index.html", html.getBytes(StandardCharsets.UTF_8));
+    }
+
     WebAnswer answer(WebRequest request) {
         String path = request.path();
         if (!path.startsWith("/-/")) {
-            return file("index.html");
+            return index();
         }
         return switch (path) {
             case "/-/invite.json" ->
@@ -67,9 +99,8 @@ public final class RoomPage {
                         : WebAnswer.json(servers.getBytes(StandardCharsets.UTF_8));
             }
             case "/-/invite.svg" -> {
-                String password =
-                        URLEncoder.encode(request.query().getOrDefault("password", ""), StandardCharsets.UTF_8);
-                String fragment = password.isEmpty() ? "" : "#" + password.replace("+", "%20");
+                String password = encoded(request.query().getOrDefault("password", ""));
+                String fragment = password.isEmpty() ? "" : "#" + password;
                 String svg = picture.apply(request.query().getOrDefault("room", "") + fragment);
                 yield svg.isEmpty() ? missing() : content("x.svg", svg.getBytes(StandardCharsets.UTF_8));
             }

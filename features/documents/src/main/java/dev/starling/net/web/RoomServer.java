@@ -75,12 +75,11 @@ public final class RoomServer implements AutoCloseable {
             "Referrer-Policy",
             "no-referrer",
             "Cache-Control",
-            "no-cache",
-            // Other sites may embed these scripts. The origin policy decides what they may do there.
-            "Access-Control-Allow-Origin",
-            "*",
-            "Cross-Origin-Resource-Policy",
-            "cross-origin");
+            "no-cache");
+
+    /** Other sites may embed the scripts, and the origin policy decides what they may do there. A page may name a room, so they cannot read it. */
+    private static final Map<String, String> EMBEDDING_HEADERS =
+            Map.of("Access-Control-Allow-Origin", "*", "Cross-Origin-Resource-Policy", "cross-origin");
 
     /** Lets a page of another origin send the password in a header. The origin policy has been applied before. */
     private static final Map<String, String> PREFLIGHT_HEADERS =
@@ -338,6 +337,9 @@ public final class RoomServer implements AutoCloseable {
             throw new IllegalStateException("this server does not support server-sent events");
         }
         Map<String, String> headers = new LinkedHashMap<>(HEADERS);
+        if (!type.startsWith("text/html")) {
+            headers.putAll(EMBEDDING_HEADERS);
+        }
         headers.put("Content-Type", type);
         request.respond(status, headers, body);
     }

@@ -136,6 +136,11 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         return shown;
     }
 
+    /** Returns the number of clients in the room. */
+    public int clientCount() {
+        return presences.present().size();
+    }
+
     /** Returns the remote peer that has reported a present client. */
     public Optional<PeerId> peerOf(long client) {
         return presences.peerOf(client);

@@ -1,8 +1,8 @@
 // The drawing board. The shared array holds polylines as [colour, x, y, x, y, …], in ten-thousandths of the board's size.
 // A stroke is sent in pieces while it is drawn, and each piece begins at the point where the previous one ends.
+import { BoardHistory, isPiece } from './board-history.js'
 import { COLOURS } from './cursors.js'
 import { tabStorage } from './storage.js'
-import { UndoManager } from './yjs.js'
 
 const $ = id => document.getElementById(id)
 const INKS = ['#14212f', ...COLOURS.slice(0, 5)]
@@ -12,8 +12,6 @@ const BOARD_UNITS = 10000
 const PIECE_MS = 50
 const LINE_PIXELS = 3, ERASER_RADIUS_PIXELS = 10
 const EXPORT_PIXELS = 1800, EXPORT_LINE_PIXELS = 9
-
-const isPiece = piece => Array.isArray(piece) && piece.length >= 5 && piece.every(Number.isFinite)
 
 function paint(canvas, piece, lineWidth) {
   if (!isPiece(piece)) return
@@ -40,7 +38,7 @@ function touches(piece, a, b, radius) {
   return false
 }
 
-/** Returns the indexes of all pieces of the strokes that have a piece for which `isHit` is true, in descending order. */
+/** Returns the indexes of all pieces of the strokes that have a piece for which `isHit` is true, in ascending order. */
 function piecesOfStrokes(pieces, isHit) {
   const strokeByEnd = new Map(), hit = new Set()
   pieces.forEach((piece, index) => {
@@ -51,7 +49,7 @@ function piecesOfStrokes(pieces, isHit) {
     stroke.push(index)
     if (isHit(piece)) hit.add(stroke)
   })
-  return [...hit].flat().sort((a, b) => b - a)
+  return [...hit].flat().sort((a, b) => a - b)
 }
 
 function exportImage(board, fileName) {
@@ -91,8 +89,8 @@ function showTools(canvas) {
   return () => selected
 }
 
-/** Draws or erases with the pointer. `edit` runs a change that belongs to the current step of the history. */
-function followPointer(canvas, board, history, edit) {
+/** Draws or erases with the pointer. */
+function followPointer(canvas, board, history) {
   const selectedTool = showTools(canvas)
   let pointer = null, tool = 0, points = [], timer = 0
   const pointOf = event => {
@@ -102,17 +100,18 @@ function followPointer(canvas, board, history, edit) {
   const erase = () => {
     const radius = (ERASER_RADIUS_PIXELS / canvas.clientWidth) * BOARD_UNITS
     const isHit = piece => points.some((point, at) => at > 0 && touches(piece, points[at - 1], point, radius))
-    for (const index of piecesOfStrokes(board.toArray(), isHit)) board.delete(index)
+    history.remove(piecesOfStrokes(board.toArray(), isHit))
   }
   const flush = () => {
     clearTimeout(timer)
     timer = 0
-    if (points.length > 1) edit(tool === ERASER ? erase : () => board.push([[tool, ...points.flat()]]))
+    if (points.length > 1 && tool === ERASER) erase()
+    else if (points.length > 1) history.add([tool, ...points.flat()])
     points = points.slice(-1)
   }
   canvas.addEventListener('pointerdown', event => {
     if (pointer !== null || event.button !== 0) return
-    history.stopCapturing()
+    history.beginStep()
     canvas.setPointerCapture(event.pointerId)
     pointer = event.pointerId
     tool = selectedTool()
@@ -150,22 +149,19 @@ export function showBoard(room, doc) {
     else redraw()
   })
 
-  // One step of the history is this visitor's stroke, drag of the eraser, or clearing of the board.
-  const history = new UndoManager(board, { trackedOrigins: new Set([canvas]), captureTimeout: Infinity })
-  const edit = change => doc.transact(change, canvas)
-  followPointer(canvas, board, history, edit)
-  for (const action of ['undo', 'redo']) $(action).addEventListener('click', () => history[action]())
   const offerHistory = () => {
-    $('undo').disabled = !history.canUndo()
-    $('redo').disabled = !history.canRedo()
+    for (const action of ['undo', 'redo']) $(action).disabled = !history.can(action)
   }
-  for (const change of ['stack-item-added', 'stack-item-popped', 'stack-cleared']) history.on(change, offerHistory)
+  // One step of the history is this visitor's stroke, drag of the eraser, or clearing of the board.
+  const history = new BoardHistory(board, offerHistory)
+  followPointer(canvas, board, history)
+  for (const action of ['undo', 'redo']) $(action).addEventListener('click', () => history.run(action))
   offerHistory() // Firefox restores the buttons' state from before a reload.
   addEventListener('keydown', event => {
     const action = historyAction(event)
     if (!action || event.composedPath()[0].closest?.('input, textarea, [contenteditable], dialog[open]')) return
     event.preventDefault()
-    history[action]()
+    history.run(action)
   })
 
   $('export').addEventListener('click', () => exportImage(board, `${room.name}.png`))
@@ -173,7 +169,7 @@ export function showBoard(room, doc) {
   $('clear-cancel').addEventListener('click', () => $('clearing').close())
   $('clear-confirm').addEventListener('click', () => {
     $('clearing').close()
-    history.stopCapturing()
-    edit(() => board.delete(0, board.length))
+    history.beginStep()
+    history.remove([...board.toArray().keys()])
   })
 }

@@ -3,7 +3,9 @@ import { short } from './cursors.js'
 import { tabStorage } from './storage.js'
 
 const $ = id => document.getElementById(id)
-const LINES_SHOWN = 200, LINE_CHARS_MAX = 20000
+/** The number of messages that are shown at first, and that each request for earlier ones adds. */
+const LINES_SHOWN = 200
+const LINE_CHARS_MAX = 20000
 /** The time in which the browser passes the first rows to a screen reader. */
 const HISTORY_MS = 500
 const isMessage = line => typeof line?.text === 'string'
@@ -46,6 +48,8 @@ function itemOf(room, line) {
   room.withAuthor(line, name => { author.textContent = short(name, 64) || 'anonymous' })
   const at = new Date(typeof line.at === 'number' ? line.at : NaN)
   item.dataset.id = short(line.id, 64)
+  // Visitors show different parts of the history, so cursors need an id.
+  if (item.dataset.id) item.id = `line-${item.dataset.id}`
   item.dataset.time = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
   item.append(time, author, ...withLinks(line.text.slice(0, LINE_CHARS_MAX)))
   if (line.text.length > LINE_CHARS_MAX) item.append(` … and ${line.text.length - LINE_CHARS_MAX} more characters`)
@@ -103,8 +107,8 @@ function showComposer(room) {
 }
 
 export function showChat(room, doc) {
-  const chat = doc.getArray('chat'), lines = $('lines'), list = lines.firstElementChild
-  let items = new Map()
+  const chat = doc.getArray('chat'), lines = $('lines'), list = lines.querySelector('ol')
+  let items = new Map(), showsEarlier = false
   const markUnsent = () => {
     const unsent = room.unsentLabels()
     for (const item of list.children) {
@@ -113,10 +117,16 @@ export function showChat(room, doc) {
       if (item.firstChild.textContent !== label) item.firstChild.textContent = label
     }
   }
-  const render = () => {
+  const render = (more = 0) => {
     const isAtEnd = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40
+    const all = chat.toArray().filter(isMessage), latest = Math.max(0, all.length - LINES_SHOWN)
+    // New messages push out old ones only while nobody may be reading those.
+    const oldest = showsEarlier || !isAtEnd ? all.findIndex(line => items.has(line)) : -1
+    const start = oldest < 0 ? latest : Math.max(0, Math.min(oldest, latest) - more)
+    $('earlier').hidden = start === 0
+    $('earlier').textContent = `Show earlier messages (${start})`
     // Existing rows stay in place, so that a selection survives and a screen reader announces only the new ones.
-    const shown = new Map(chat.toArray().filter(isMessage).slice(-LINES_SHOWN).map(line => [line, items.get(line) ?? itemOf(room, line)]))
+    const shown = new Map(all.slice(start).map(line => [line, items.get(line) ?? itemOf(room, line)]))
     for (const [line, item] of items) if (!shown.has(line)) item.remove()
     items = shown
     let next = list.firstChild
@@ -129,14 +139,24 @@ export function showChat(room, doc) {
   }
   room.addEventListener('unsent', markUnsent)
   // The history is not announced.
-  room.addEventListener('synced', () => setTimeout(() => lines.removeAttribute('aria-live'), HISTORY_MS), { once: true })
+  const announceSoon = () => setTimeout(() => lines.removeAttribute('aria-live'), HISTORY_MS)
+  room.addEventListener('synced', announceSoon, { once: true })
+  $('earlier').addEventListener('click', () => {
+    const first = list.firstChild, top = first.getBoundingClientRect().top
+    showsEarlier = true
+    lines.setAttribute('aria-live', 'off')
+    render(LINES_SHOWN)
+    lines.scrollTop += first.getBoundingClientRect().top - top
+    lines.focus({ preventScroll: true })
+    announceSoon()
+  })
   // Lines from this browser's storage may have been shown with the names that they claim.
   room.addEventListener('member', () => {
     list.replaceChildren()
     items.clear()
     render()
   }, { once: true })
-  chat.observe(render)
+  chat.observe(() => render())
   render()
   showUnread(room, chat, lines, list)
   showComposer(room)

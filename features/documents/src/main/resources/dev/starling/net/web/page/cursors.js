@@ -1,5 +1,7 @@
 // Shared cursors for any page; pressing '/' writes a message at the cursor:
-//   <script type="module" src="http://HOST:PORT/-/cursors.js?room=NAME"></script>
+//   <script type="module" src="https://rooms.example.org/-/cursors.js?room=NAME#SECRET"></script>
+import { Anchor, describe } from './anchors.js'
+import { decoded } from './invitation.js'
 import { Room } from './room.js'
 import { unsentText } from './status.js'
 import { browserStorage, tabStorage } from './storage.js'
@@ -14,7 +16,6 @@ const SETTLE_MS = 3000
 const NAME_KEY = 'starling-name', COLOUR_KEY = 'starling-colour'
 const HEARD_MAX = 5
 const LINE_CHARS_MAX = 300
-const PAGE_PIXELS_MIN = 4096
 /** The margin for a label's distance from its arrow, and for scrolling that the script has not seen yet. */
 const NEAR_PIXELS = 400
 const LABEL_LEFT = 14, LABEL_TOP = 17
@@ -41,40 +42,15 @@ export const short = (value, most) => (typeof value === 'string' ? value : '').s
 export const nameOf = state => short(state?.user?.name, 40) || 'anonymous'
 export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(short(state?.user?.color, 8)) ? state.user.color : '#52657a')
 
-/** Converts positions. Elements marked with data-cursors are reference frames that match on screens of any width. */
-const areas = () => [document.documentElement, ...document.querySelectorAll('[data-cursors]')]
-/** The box of <html> may be much smaller than the page. Short pages count as equally high, so the window height moves no cursor. */
-const boxOf = area => {
-  if (area !== document.documentElement) {
-    const box = area.getBoundingClientRect(), { scrollWidth: width, scrollHeight: height } = area
-    const scrolls = (width > area.clientWidth || height > area.clientHeight) && /auto|scroll/.test(getComputedStyle(area).overflow)
-    return scrolls ? { left: box.left - area.scrollLeft, top: box.top - area.scrollTop, width, height, shown: box } : box
-  }
-  const { scrollWidth, scrollHeight } = document.scrollingElement ?? area
-  return { left: -scrollX, top: -scrollY, width: scrollWidth, height: Math.max(scrollHeight, PAGE_PIXELS_MIN) }
-}
-/** The visible reference frames, and the window. */
-const measure = () => ({ boxes: areas().map(boxOf), width: innerWidth, height: innerHeight, density: devicePixelRatio })
-const inWindow = ({ boxes }, { area, x, y }) => {
-  const box = boxes[area] ?? boxes[0]
-  return [box.left + (x / 65535) * box.width, box.top + (y / 65535) * box.height]
-}
-const isNear = (view, where) => {
-  const [x, y] = inWindow(view, where)
-  return Math.min(x, y, view.width - x, view.height - y) > -NEAR_PIXELS
-}
-const place = (x, y) => {
-  const all = areas()
-  const hit = document.elementsFromPoint(x, y).map(element => element.closest('[data-cursors]')).find(Boolean)
-  const index = Math.max(0, all.indexOf(hit))
-  const box = boxOf(all[index])
-  const share = (part, whole) => Math.round(Math.min(1, Math.max(0, part / (whole || 1))) * 65535)
-  return [Math.min(255, index), share(x - box.left, box.width), share(y - box.top, box.height)]
-}
+const isNear = place => Boolean(place) && Math.min(place.x, place.y, innerWidth - place.x, innerHeight - place.y) > -NEAR_PIXELS
 
 class Cursor {
-  at = null
-  target = null
+  anchor = null
+  /** The anchor of the last frame. */
+  #drawn = null
+  #place = null
+  /** The distance in pixels by which the arrow trails its anchor. */
+  #lag = [0, 0]
   #transform = ''
   /** The label's extent from the arrow's tip, measured in the next frame. */
   #reach = null
@@ -105,34 +81,31 @@ class Cursor {
     this.label.classList.toggle('says', says !== '')
     if (this.label.textContent !== before) this.#reach = null
   }
-  goesTo([area, x, y]) {
-    this.target = { area, x, y }
-    if (!this.at || this.at.area !== area) this.at = { ...this.target }
-    this.box.classList.remove('new')
+  /** Returns whether the move needs a frame. A cursor far outside the window needs none. */
+  goesTo(anchor) {
+    this.anchor = anchor
+    return this.#near || isNear(anchor.locate())
   }
-  /** A cursor far outside the window jumps without animation. */
-  jumps(view) {
-    if (!this.target || this.#near || isNear(view, this.target)) return false
-    this.at = { ...this.target }
-    return true
-  }
-  /** Moves one animation step; returns false on arrival. */
+  /** Reads the layout and moves one animation step; returns false on arrival. */
   step(ms) {
-    if (!this.target) return false
-    const share = 1 - Math.exp(-ms / FOLLOW_MS)
-    const [dx, dy] = [this.target.x - this.at.x, this.target.y - this.at.y]
-    const there = Math.abs(dx) + Math.abs(dy) < 12
-    this.at.x += there ? dx : dx * share
-    this.at.y += there ? dy : dy * share
-    return !there
+    const place = (this.#place = this.anchor?.locate())
+    const before = place && this.#near && this.#drawn !== this.anchor && this.#drawn?.locate()
+    this.#drawn = this.anchor
+    if (before) this.#lag = [this.#lag[0] + before.x - place.x, this.#lag[1] + before.y - place.y]
+    const moves = Boolean(place) && Math.hypot(...this.#lag) > 0.5
+    this.#lag = this.#lag.map(length => (moves ? length * Math.exp(-ms / FOLLOW_MS) : 0))
+    return moves
   }
   draw(view) {
-    if (!this.at) return
-    this.#near = isNear(view, this.at)
+    const place = this.#place
+    if (!this.anchor) return
+    this.#near = !place || isNear(place)
+    this.box.classList.remove('new')
+    // A cursor on something that this page does not show would point at the wrong thing anywhere.
+    this.box.classList.toggle('away', !place || place.clipped)
+    if (!place) return
     // Rounds to device pixels, because the name would blur between them.
-    const [x, y] = inWindow(view, this.at).map(length => Math.round(length * view.density) / view.density)
-    const shown = view.boxes[this.at.area]?.shown
-    this.box.classList.toggle('away', Boolean(shown) && Math.min(x - shown.left, shown.right - x, y - shown.top, shown.bottom - y) < 0)
+    const [x, y] = [place.x + this.#lag[0], place.y + this.#lag[1]].map(length => Math.round(length * view.density) / view.density)
     const [right, down] = (this.#reach ??= [this.label.offsetWidth + LABEL_LEFT, this.label.offsetHeight + LABEL_TOP])
     this.label.classList.toggle('before', x <= view.width && x + right > view.width && x > view.width / 2)
     this.label.classList.toggle('above', y <= view.height && y + down > view.height && y > view.height / 2)
@@ -141,8 +114,12 @@ class Cursor {
   }
 }
 
-/** Shows the other users' cursors in a room, and shares the local one. */
-export function showCursors(room, { heard = true } = {}) {
+/**
+ * Shows the other users' cursors in a room, and shares the local one.
+ *
+ * @param sayButton a button that begins a message at the cursor, for a device without keys
+ */
+export function showCursors(room, { heard = true, sayButton = null } = {}) {
   const host = document.createElement('div')
   const shadow = host.attachShadow({ mode: 'open' })
   const sheet = new CSSStyleSheet()
@@ -152,18 +129,16 @@ export function showCursors(room, { heard = true } = {}) {
   const cursors = new Map()
   const glimpses = new Map()
   const pointer = { x: innerWidth / 2, y: innerHeight / 2, hovers: false }
-  let frame = 0, lastMs = 0, view = null
+  let frame = 0, lastMs = 0
 
   const draw = now => {
     frame = 0
     const ms = Math.min(100, now - lastMs)
     lastMs = now
-    view = measure()
-    let moving = false
-    for (const cursor of cursors.values()) {
-      if (!cursor.jumps(view) && cursor.step(ms)) moving = true
-      cursor.draw(view)
-    }
+    const view = { width: innerWidth, height: innerHeight, density: devicePixelRatio }
+    // All reads of the layout precede the writes.
+    const moving = [...cursors.values()].filter(cursor => cursor.step(ms)).length > 0
+    for (const cursor of cursors.values()) cursor.draw(view)
     if (moving) soon()
   }
   const soon = () => {
@@ -173,13 +148,13 @@ export function showCursors(room, { heard = true } = {}) {
     }
   }
   const point = (client, bytes) => {
-    if (bytes.length !== 5) return
-    const where = [bytes[0], bytes[1] * 256 + bytes[2], bytes[3] * 256 + bytes[4]]
-    glimpses.set(client, where)
-    const cursor = cursors.get(client)
-    cursor?.goesTo(where)
-    if (!view || performance.now() - lastMs > VIEW_MS || !cursor?.jumps(view)) soon()
+    glimpses.set(client, new Anchor(bytes))
+    if (cursors.get(client)?.goesTo(glimpses.get(client))) soon()
   }
+  setInterval(() => {
+    for (const anchor of glimpses.values()) anchor.refresh()
+    if (glimpses.size > 0) soon()
+  }, VIEW_MS)
 
   room.addEventListener('glimpse', ({ detail }) => point(detail.client, detail.bytes))
   room.addEventListener('people', () => {
@@ -200,10 +175,7 @@ export function showCursors(room, { heard = true } = {}) {
     }
     soon()
   })
-  const tell = () => {
-    const [area, x, y] = place(pointer.x, pointer.y)
-    room.glimpse(area, x >> 8, x & 255, y >> 8, y & 255)
-  }
+  const tell = () => room.glimpse(...describe(pointer.x, pointer.y, host))
   addEventListener('scroll', () => {
     // Scrolling moves the page under the pointer.
     if (pointer.hovers) tell()
@@ -211,10 +183,15 @@ export function showCursors(room, { heard = true } = {}) {
   }, { passive: true, capture: true })
   addEventListener('pointerout', event => { pointer.hovers &&= event.relatedTarget !== null })
   addEventListener('resize', soon)
-  addEventListener('pointermove', event => {
-    Object.assign(pointer, { x: event.clientX, y: event.clientY, hovers: event.pointerType !== 'touch' })
+  const move = event => {
+    const hovers = event.pointerType !== 'touch'
+    // A finger that writes a message leaves the cursor at what the message is about.
+    if (!hovers && (event.target === host || sayButton?.contains(event.target))) return
+    Object.assign(pointer, { x: event.clientX, y: event.clientY, hovers })
     tell()
-  }, { passive: true })
+  }
+  // A tap has no movement.
+  for (const name of ['pointermove', 'pointerdown']) addEventListener(name, move, { passive: true, capture: true })
 
   // ---- messages
 
@@ -226,7 +203,7 @@ export function showCursors(room, { heard = true } = {}) {
     ended?.remove()
   }
   const follow = () => {
-    line.style.left = `${Math.min(pointer.x + 12, innerWidth - 260)}px`
+    line.style.left = `${Math.max(0, Math.min(pointer.x + 12, innerWidth - 272))}px`
     line.style.top = `${Math.min(pointer.y + 14, innerHeight - 50)}px`
   }
   // A finger that moves on the input selects its text.
@@ -259,6 +236,7 @@ export function showCursors(room, { heard = true } = {}) {
     shadow.append(line)
     line.focus()
   }
+  sayButton?.addEventListener('click', ask)
   addEventListener('keydown', event => {
     const writes = event.composedPath()[0]?.closest?.('input, textarea, select, [contenteditable]')
     if (event.key === '/' && !writes && !event.ctrlKey && !event.metaKey && !event.altKey) {
@@ -346,7 +324,8 @@ export function rename(room, name) {
 // On another site's page, the script's URL names the room, and its fragment is the password.
 const here = new URL(import.meta.url)
 if (here.searchParams.has('room')) {
-  const room = enter(here.origin, here.searchParams.get('room'), here.searchParams.get('password') ?? decodeURIComponent(here.hash.slice(1)))
+  const room = enter(here.origin, here.searchParams.get('room'), here.searchParams.get('password') ?? decoded(here.hash.slice(1)))
+  room.addEventListener('refused', ({ detail }) => console.error(`Starling shows no cursors: ${detail.reason}.`))
   showCursors(room)
   window.starlingRoom = room
 }

@@ -17,7 +17,7 @@ function toBase64(bytes) {
 const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0))
 
 /** FNV-1a, which separates rooms without putting their secrets into storage. A page without TLS has no WebCrypto. */
-const hash = text => new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5) >>> 0
+export const hash = text => new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5) >>> 0
 
 /**
  * Applies updates up to the first one that depends on missing content, because Yjs would apply its deletions without its insertions.

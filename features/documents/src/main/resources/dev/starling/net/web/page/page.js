@@ -3,19 +3,22 @@ import { showBoard } from './board.js'
 import { callersIn, showCallPanel } from './call-panel.js'
 import { showChat } from './chat.js'
 import { colourOf, enter, nameOf, rename, showCursors, suggestName } from './cursors.js'
+import { decoded, linkIn, passwordsIn, passwordsInFragment } from './invitation.js'
 import { originsOf } from './origins.js'
 import { OVERDUE_MS } from './outbox.js'
 import { showStatus } from './status.js'
 import { protectsPassword } from './way.js'
+import { home, showWhereabouts, wayHome } from './whereabouts.js'
 
 const $ = id => document.getElementById(id)
 const showError = error => { $('error').textContent = `An error occurred in this page: ${error.message ?? error}. Reload it if it does not work.` }
 addEventListener('error', ({ error }) => error && showError(error))
 addEventListener('unhandledrejection', ({ reason }) => reason && showError(reason))
+// Opening another invitation in this tab may change only the fragment.
+addEventListener('hashchange', () => location.reload())
 // The exported page has no server of its own. The fragment of its URL names the room and the route to a peer.
 const exported = 'exported' in document.documentElement.dataset
 const link = exported ? (await import('./link.js')).parseLink(location.hash) : null
-if (exported) addEventListener('hashchange', () => location.reload())
 if (exported && !link) {
   $('status').textContent = "This page needs a complete invitation link. 'starling cursors --static-url' prints one."
   await new Promise(() => {})
@@ -27,13 +30,19 @@ if (needsTls && location.hash) {
   continueWithTls()
   await new Promise(() => {})
 }
-const name = link?.name ?? (decodeURIComponent(location.pathname.slice(1)) || 'lobby')
+if (home && location.pathname === '/') history.replaceState(null, '', `/${encodeURIComponent(home.name)}${location.search}${location.hash}`)
+const name = link?.name ?? (decoded(location.pathname.slice(1)) || 'lobby')
 // A visitor who comes from the room's http address for a call brings a name.
 const caller = new URLSearchParams(location.search).get('caller')
 if (caller) history.replaceState(null, '', location.href.replace(location.search, ''))
 suggestName(caller)
-const room = enter(location.origin, name, link ? '' : decodeURIComponent(location.hash.slice(1)), link)
-showCursors(room, { heard: false })
+/** The readings of the invitation that have not been tried yet. */
+let passwords = link ? [''] : passwordsInFragment(location.hash)
+const room = enter(location.origin, name, passwords.shift(), link)
+showCursors(room, { heard: false, sayButton: $('say-here') })
+const offerTouch = isTouched => document.body.classList.toggle('touched', isTouched)
+offerTouch(matchMedia('(hover: none) and (pointer: coarse)').matches)
+addEventListener('pointerdown', ({ pointerType }) => pointerType === 'touch' && offerTouch(true))
 window.starlingRoom = room
 document.title = `${name} · Starling`
 $('room').textContent = name
@@ -44,6 +53,7 @@ const people = () => {
   $('people').replaceChildren(...[...room.people].slice(0, 60).map(([client, state]) => {
     const item = document.createElement('li')
     item.textContent = nameOf(state) + (client === room.id ? ' (you)' : '')
+    item.id = `person-${client}`
     item.title = nameOf(state)
     item.style.setProperty('--colour', colourOf(state))
     return item
@@ -63,9 +73,16 @@ room.addEventListener('unsent', () => {
   const overdue = room.unsentLabels(OVERDUE_MS)
   for (const badge of document.querySelectorAll('[data-unsent]')) badge.hidden = !overdue.has(badge.dataset.unsent)
 })
+const tryNextPassword = () => {
+  const password = passwords.shift()
+  history.replaceState(null, '', `#${encodeURIComponent(password)}`)
+  room.again(password)
+}
 room.addEventListener('refused', ({ detail: { code } }) => {
   if (code !== FORBIDDEN) return
   if (needsTls) return continueWithTls()
+  if (passwords.length > 0) return tryNextPassword()
+  $('locked-elsewhere').replaceChildren(...wayHome(room))
   $('why').textContent = room.password ? 'That is not the password of this room' : 'This room has a password'
   $('locked').showModal()
   $('password').select()
@@ -76,8 +93,11 @@ addEventListener('beforeunload', event => {
 })
 $('open').addEventListener('submit', event => {
   event.preventDefault()
-  location.hash = encodeURIComponent($('password').value)
-  room.again($('password').value)
+  const invitation = linkIn($('password').value)
+  // The secret of a link to another server is not sent to this one.
+  if (invitation && (invitation.origin !== location.origin || invitation.pathname !== location.pathname)) return location.assign(invitation)
+  passwords = passwordsIn($('password').value)
+  tryNextPassword()
   $('locked').close()
 })
 
@@ -103,6 +123,7 @@ $('share').addEventListener('click', async () => {
   const svg = await (peerHasCode ? textOf(room.fetchWithPassword(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name))}`)) : encodeQr(url))
   const query = `room=${encodeURIComponent(name)}${room.password ? `#${encodeURIComponent(room.password)}` : ''}`
   $('embed').value = `<script type="module" src="${ordinary}/-/cursors.js?${query.replaceAll('&', '&amp;')}"></` + 'script>'
+  $('embed-warning').hidden = ordinary.startsWith('https:') && ordinary !== selfSigned
   showInvitation(url, svg)
 })
 $('copy').addEventListener('click', () => {
@@ -131,6 +152,7 @@ const showRejected = () => {
 room.addEventListener('synced', showRejected)
 showRejected()
 
+if (!exported) showWhereabouts(room, doc)
 showBoard(room, doc)
 showChat(room, doc)
 const { showEditor } = await editor

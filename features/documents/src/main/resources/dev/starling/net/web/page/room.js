@@ -98,6 +98,8 @@ export class Room extends EventTarget {
   connected = false
   /** The reason why the room is not connected, as `{ kind, detail }`, or null. status.js describes the kinds. */
   failure = null
+  /** The URLs that the peer has named last. Unlike `doors`, they exclude the peers that it has lost. */
+  currentDoors = []
   #clocks = new Map()
   #clock = 0
   #shown = {}
@@ -448,7 +450,8 @@ export class Room extends EventTarget {
     const doors = []
     for (let left = message.uint(); left > 0; left--) doors.push(message.text())
     const here = this.server
-    this.#doors = [here, ...new Set([...doors.filter(door => isUsable(door, this.#first, this.password)), ...this.#doors].filter(door => door !== here))].slice(0, 32)
+    this.currentDoors = doors.filter(door => isUsable(door, this.#first, this.password))
+    this.#doors = [here, ...new Set([...this.currentDoors, ...this.#doors].filter(door => door !== here))].slice(0, 32)
     this.#at = 0
     this.#tell('status')
   }

@@ -3,6 +3,7 @@ import { OVERDUE_MS } from './outbox.js'
 
 /** The next peer usually connects before a message about the lost one could be read. */
 const FAILOVER_MS = 1000
+const PROBE_MS = 3000, LINKS_MAX = 3
 
 function connectionText({ kind, detail }) {
   const cause = detail ? ` (${detail})` : ''
@@ -31,24 +32,51 @@ export function unsentText(room) {
     : 'Your latest changes are not sent, and this browser cannot store them. They are lost if you close this page.'
 }
 
-/** A browser cannot switch to a peer with a self-signed certificate until its user has opened that peer's page. */
-function linkToOtherPeer(room) {
-  const other = room.doors.find(door => door.startsWith('https:') && door !== location.origin)
-  if (!other || room.connected || room.unsent || !['ended', 'silent'].includes(room.failure?.kind)) return null
-  return Object.assign(document.createElement('a'), { href: `${other}${location.pathname}${location.hash}`, textContent: 'Open the room at another peer.' })
+/** Returns the address of this page at another peer. */
+export const addressAt = door => `${door}${location.pathname}${location.hash}`
+
+const otherDoors = room => (room.connected || !['ended', 'silent'].includes(room.failure?.kind) ? [] : room.doors.filter(door => door !== location.origin))
+
+/**
+ * Links to the peers to which this page cannot switch by itself. A browser refuses a self-signed certificate until its user has opened
+ * that peer's page, and a restarted peer does not know this page's origin. A page with unsent edits stays open, so that it can send them.
+ */
+function linksToOtherPeers(room, running) {
+  const doors = otherDoors(room), reachable = doors.filter(door => running.has(door))
+  const links = (reachable.length > 0 ? reachable : doors.filter(door => door.startsWith('https:'))).slice(0, LINKS_MAX)
+    .flatMap(door => [' ', Object.assign(document.createElement('a'), { href: addressAt(door), textContent: new URL(door).host, target: room.unsent ? '_blank' : '' })])
+  if (links.length === 0) return []
+  const introduction = reachable.length > 0 ? 'Another peer is running, but does not accept this page.' : 'Another peer may still be running.'
+  return [` ${introduction} Open the room${room.unsent ? ' in a new tab' : ''} at`, ...links]
+}
+
+/** Returns a set that holds the other peers that respond to HTTP while the room is not connected. */
+function watchOtherPeers(room, onChange) {
+  const running = new Set()
+  setInterval(() => {
+    if (room.connected) running.clear()
+    for (const door of otherDoors(room)) {
+      fetch(`${door}/-/server.json`, { signal: AbortSignal.timeout?.(PROBE_MS) })
+        .then(({ ok }) => ok, () => false)
+        .then(ok => (ok ? running.add(door) : running.delete(door)))
+        .then(onChange)
+    }
+  }, PROBE_MS)
+  return running
 }
 
 /** Keeps the state of the room in an element. */
 export function showStatus(room, element) {
-  let failover = 0, wasConnected = false
+  let failover = 0, wasConnected = false, shown = ''
+  const running = watchOtherPeers(room, () => show())
   const show = () => {
     const connection = room.connected || failover ? '' : room.failure ? connectionText(room.failure) : 'Connecting …'
     const text = `${connection} ${unsentText(room)}`.trim()
     // On a slow link the warning comes and goes, which must not move the board under the pen.
     element.classList.toggle('floating', room.connected)
     // A screen reader announces every assignment.
-    const link = connection ? linkToOtherPeer(room) : null, parts = link ? [`${text} `, link] : [text]
-    if (element.textContent !== parts.map(part => part.textContent ?? part).join('')) element.replaceChildren(...parts)
+    const parts = [text, ...(connection ? linksToOtherPeers(room, running) : [])].filter(Boolean)
+    if (shown !== (shown = parts.map(part => part.textContent ?? part).join('')) || !shown) element.replaceChildren(...parts)
   }
   room.addEventListener('status', () => {
     if (wasConnected && !room.connected) {

@@ -1,4 +1,5 @@
 // The editor of the shared text: CodeMirror with its Yjs binding, which also draws the other visitors' carets.
+import { virtualTexts } from './anchors.js'
 import { EditorView, insertNewline, keymap, placeholder, standardKeymap, yCollab, yUndoManagerKeymap } from './codemirror.js'
 import { colourOf, nameOf } from './cursors.js'
 import { UndoManager, createAbsolutePositionFromRelativePosition, createRelativePositionFromJSON } from './yjs.js'
@@ -93,7 +94,7 @@ export function showEditor(room, text, parent) {
   text.observe(({ delta }) => {
     for (const step of delta) if (step.insert !== undefined) step.insert = displayed(step.insert)
   })
-  return new EditorView({
+  const view = new EditorView({
     parent,
     doc: text.toDelta().map(({ insert }) => displayed(insert)).join(''),
     extensions: [
@@ -106,4 +107,9 @@ export function showEditor(room, text, parent) {
       yCollab(text, new CaretAwareness(room, text.doc), { undoManager: new UndoManager(text, { trackedOrigins: new Set() }) })
     ]
   })
+  virtualTexts.set(parent, {
+    indexAt: (x, y) => view.posAtCoords({ x, y }, false),
+    rectOf: index => (index < view.state.doc.length && /\S/.test(view.state.sliceDoc(index, index + 1)) ? view.coordsForChar(index) : null)
+  })
+  return view
 }

@@ -22,6 +22,8 @@ function enlarge(tile, isLarge) {
 /** Shows a participant's awareness state and plays the tracks. A remote screen is enlarged while it is shared. */
 export function updateTile(tile, state, note, tracks) {
   const video = tile.querySelector('video'), isScreen = state?.screen === true
+  // The order of the tiles differs between visitors, so cursors need an id.
+  tile.id = typeof state?.call === 'string' ? `tile-${state.call}` : ''
   tile.style.setProperty('--colour', colourOf(state))
   tile.title = tile.querySelector('figcaption').textContent = nameOf(state) + (note ? ` (${note})` : '')
   tile.dataset.initial = [...nameOf(state)][0]
