@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +42,6 @@ public final class Document {
     private static final long UNDIVIDED_WEIGHT_MAX = 4 << 20;
 
     private static final int PART_BYTES = 64 << 10;
-
-    /** No byte of format 1 weighs more. The heaviest are those of an empty nested type, which has four bytes. */
-    private static final long WEIGHT_PER_BYTE_MAX = 128;
 
     /** A callback for the updates that other replicas need. */
     @FunctionalInterface
@@ -84,8 +81,6 @@ public final class Document {
     private boolean cleaning;
     /** Whether any type of this document has ever had an observer. */
     private boolean observed;
-
-    private boolean hasDefaultLimit = true;
 
     /**
      * Creates an empty document that garbage-collects deleted content.
@@ -135,8 +130,7 @@ public final class Document {
 
     /**
      * Returns the limit in bytes to which remote updates may raise {@link #memoryBytes}. The default is 256 MiB. It does not
-     * apply to local edits. Unless a limit has been set, an empty document therefore also loads a larger state that is applied without an
-     * origin: any in format 1, and one in format 2 that takes at most 128 times its length.
+     * apply to local edits, so raise it before you load a saved state that may be larger.
      */
     public long memoryBytesMax() {
         return store.weightMax;
@@ -145,7 +139,6 @@ public final class Document {
     /** Sets the limit in bytes to which remote updates may raise {@link #memoryBytes}. */
     public void memoryBytesMax(long bytes) {
         store.weightMax = bytes;
-        hasDefaultLimit = false;
     }
 
     /**
@@ -572,31 +565,17 @@ public final class Document {
 
     /** Like {@link #apply(byte[])}, with an origin that is passed to observers and listeners. */
     public void apply(byte[] update, @Nullable Object origin) {
-        applyOrHold(update, StructReader::format1, origin);
+        applyOrHold(() -> StructReader.format1(update), origin);
     }
 
     /** Like {@link #apply(byte[], Object)}, for update format 2. */
     public void applyV2(byte[] update, @Nullable Object origin) {
-        applyOrHold(update, StructReader::format2, origin);
+        applyOrHold(() -> StructReader.format2(update), origin);
     }
 
-    private void applyOrHold(byte[] update, Function<byte[], StructReader> format, @Nullable Object origin) {
+    private void applyOrHold(Supplier<StructReader> opening, @Nullable Object origin) {
         runRemote(origin, transaction -> {
-            long most = store.weightMax;
-            long loadedMax = WEIGHT_PER_BYTE_MAX * update.length;
-            if (loadedMax > most
-                    && hasDefaultLimit
-                    && origin == null
-                    && store.writers().isEmpty()) {
-                // This is a saved state, which local edits may have made larger than the limit.
-                store.weightMax = loadedMax;
-            }
-            Bytes waiting;
-            try {
-                waiting = integrateOrHold(DecodedUpdate.read(format.apply(update), store), transaction);
-            } finally {
-                store.weightMax = most;
-            }
+            Bytes waiting = integrateOrHold(DecodedUpdate.read(opening.get(), store), transaction);
             release(transaction);
             if (waiting != null && held.contains(waiting)) {
                 transaction.held(waiting.backingArray());

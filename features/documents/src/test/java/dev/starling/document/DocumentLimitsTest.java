@@ -166,20 +166,4 @@ class DocumentLimitsTest {
         loaded.apply(ann.encodeState());
         assertThat(after).isEqualTo(loaded.memoryBytes()).isLessThan(1000);
     }
-
-    @Test
-    void with_the_default_limit_a_document_loads_what_another_has_written_beyond_it() {
-        Document writer = new Document(7);
-        writer.map("m").set("k", Collections.nCopies(6_000_000, true));
-        assertThat(writer.memoryBytes()).isGreaterThan(writer.memoryBytesMax());
-        byte[] state = writer.encodeState();
-
-        Document reader = new Document(8);
-        assertThatThrownBy(() -> reader.apply(state, "a peer")).isInstanceOf(DocumentFull.class);
-        reader.apply(state);
-
-        assertThat(reader.encodeState()).isEqualTo(state);
-        assertThat(reader.memoryBytesMax()).isEqualTo(writer.memoryBytesMax());
-        assertThatThrownBy(() -> reader.apply(text(9, 0, "x"))).isInstanceOf(DocumentFull.class);
-    }
 }
