@@ -28,7 +28,8 @@ module dev.starling.host {
             dev.starling.tunnels,
             dev.starling.webrtc;
     exports dev.starling.internal.host.bootstrap to
-            dev.starling.seed;
+            dev.starling.seed,
+            dev.starling.transfer;
     exports dev.starling.internal.host.counters to
             dev.starling.micrometer;
     exports dev.starling.internal.host.driver to
@@ -117,6 +118,7 @@ module dev.starling.host {
             dev.starling.programs,
             dev.starling.seed,
             dev.starling.services,
+            dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.torrent,
             dev.starling.transfer,

@@ -12,6 +12,8 @@ import dev.starling.internal.simulator.SimNode;
 import dev.starling.internal.simulator.Simulator;
 import dev.starling.internal.simulator.handler.HandlerScheduler;
 import dev.starling.internal.simulator.handler.SimHandler;
+import dev.starling.internal.simulator.handler.VirtualWaitPoint;
+import dev.starling.internal.simulator.handler.WaitScope;
 import dev.starling.internal.simulator.link.SimLinkDriver;
 import dev.starling.internal.simulator.time.SimProcess;
 import dev.starling.peer.PeerException;
@@ -30,6 +32,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     private final HandlerScheduler handlers;
     private final Runnable onClose;
     private final SimDatagramDriver datagrams;
+    private final WaitScope waits = new WaitScope();
     final SimHost simHost;
     final SimProcess process;
     private @Nullable PeerHost host;
@@ -81,7 +84,7 @@ final class SimulatedPeerDriver implements WorldDriver {
 
     @Override
     public WaitPoint waitPoint() {
-        return handlers.waitPoint();
+        return new VirtualWaitPoint(handlers.time(), handlers, waits);
     }
 
     @Override
@@ -130,6 +133,7 @@ final class SimulatedPeerDriver implements WorldDriver {
         if (!closed) {
             datagrams.finish();
             end(false);
+            waits.close();
         }
     }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A wait point in virtual time. A handler yields to the event loop while it waits, and the driving thread runs the
@@ -17,7 +18,15 @@ public final class VirtualWaitPoint implements WaitPoint {
     private final HandlerScheduler scheduler;
     private final List<SimHandler> waiting = new ArrayList<>(1);
 
+    private final @Nullable WaitScope scope;
+
     public VirtualWaitPoint(VirtualTime time, HandlerScheduler scheduler) {
+        this(time, scheduler, null);
+    }
+
+    /** Creates a point whose waits end when the scope is closed. */
+    public VirtualWaitPoint(VirtualTime time, HandlerScheduler scheduler, @Nullable WaitScope scope) {
+        this.scope = scope;
         this.time = time;
         this.scheduler = scheduler;
     }
@@ -27,6 +36,21 @@ public final class VirtualWaitPoint implements WaitPoint {
         if (done.getAsBoolean()) {
             return true;
         }
+        WaitScope owner = scope;
+        if (owner == null) {
+            return block(done, timeout);
+        }
+        if (owner.enter(this, timeout)) {
+            try {
+                block(() -> owner.isClosed() || done.getAsBoolean(), timeout);
+            } finally {
+                owner.leave(this);
+            }
+        }
+        return done.getAsBoolean();
+    }
+
+    private boolean block(BooleanSupplier done, Duration timeout) {
         SimHandler self = SimHandler.current(scheduler);
         if (self == null) {
             return scheduler.drive(() -> time.runUntil(done, timeout));
