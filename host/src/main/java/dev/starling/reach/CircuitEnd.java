@@ -1,12 +1,14 @@
 package dev.starling.reach;
 
+import dev.starling.internal.core.util.FairRate;
+import dev.starling.internal.host.serving.Throttle;
 import dev.starling.internal.libp2p.relay.RelayMessage;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,24 +33,26 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
 
     /** Whether reading is suspended because the other end is slow. */
     private boolean backPressured;
-    /** Whether reading is suspended because this client or the whole relay has exceeded its rate. */
-    private boolean throttled;
 
-    private long resumeAtNs;
-
-    private final Meter meter;
+    private final Throttle throttle;
     private volatile boolean over;
     private volatile long lastDataNs;
 
-    /** The accounting of the data that one end receives. */
-    interface Meter {
-        /** Accounts for received bytes and returns the time at which reading may continue. */
-        long charge(int bytes, long nowNs);
-    }
+    /** The limits of the data that one end receives, and the listener that counts it. */
+    record Meter(FairRate ownRate, FairRate totalRate, IntConsumer forwarded) {}
 
     CircuitEnd(HostConnection connection, Meter meter) {
         this.connection = connection;
-        this.meter = meter;
+        throttle = new Throttle(
+                connection.loop(),
+                meter.ownRate(),
+                meter.totalRate(),
+                part -> {
+                    lastDataNs = connection.loop().nowNs();
+                    meter.forwarded().accept(part.remaining());
+                    atOther(open -> open.write(part));
+                },
+                this::updateReading);
         lastDataNs = connection.loop().nowNs();
     }
 
@@ -65,7 +69,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     private void updateReading() {
         OpenedStream open = stream;
         if (open != null) {
-            open.reading(!backPressured && !throttled);
+            open.reading(!backPressured && !throttle.isPaused());
         }
     }
 
@@ -156,8 +160,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
             backPressured = true;
             updateReading();
         }
-        chargeRate(bytes);
-        atOther(open -> open.write(ByteBuffer.wrap(copy)));
+        throttle.add(ByteBuffer.wrap(copy));
     }
 
     @Override
@@ -179,30 +182,9 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         }
     }
 
-    private void chargeRate(int bytes) {
-        lastDataNs = connection.loop().nowNs();
-        resumeAtNs = meter.charge(bytes, lastDataNs);
-        if (!throttled) {
-            throttle();
-        }
-    }
-
-    /** Suspends reading until the rate limit permits more data. */
-    private void throttle() {
-        LinkLoop loop = connection.loop();
-        boolean early = loop.nowNs() < resumeAtNs;
-        if (early) {
-            loop.timer(this::throttle).at(resumeAtNs);
-        }
-        if (early != throttled) {
-            throttled = early;
-            updateReading();
-        }
-    }
-
     @Override
     public final void finished() {
-        atOther(OpenedStream::finish);
+        throttle.afterData(() -> atOther(OpenedStream::finish));
     }
 
     @Override
@@ -210,6 +192,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         stream = null;
         over = true;
         if (!code.equals(StreamUse.DONE)) {
+            throttle.close();
             atOther(OpenedStream::reset);
         }
         onEnded(code);

@@ -11,9 +11,9 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.core.util.FairRate;
 import dev.starling.internal.host.libp2p.identify.AddressSelection;
 import dev.starling.internal.host.liveness.ReturnNotices;
-import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.ServiceMonitor;
 import dev.starling.internal.host.spi.InternalHost;
@@ -82,11 +82,11 @@ public final class RelayService implements HostProtocol {
     private volatile ServicePolicy policy = ServicePolicy.OPEN;
     private volatile Consumer<? super Duration> circuitListener = duration -> {};
     private final ServiceMonitor monitor = new ServiceMonitor("relay");
-    private final BandwidthLimiter totalRate = new BandwidthLimiter(() -> policy.totalBytesPerSecond());
+    private final FairRate totalRate = new FairRate(() -> policy.totalBytesPerSecond(), 0);
     /** Accessed on the host's event loop. */
     private final RelayBook book;
 
-    private final Map<PeerId, BandwidthLimiter> rateLimiters = new ConcurrentHashMap<>();
+    private final Map<PeerId, FairRate> rateLimiters = new ConcurrentHashMap<>();
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
     /** The circuits by destination peer. Accessed on the host's event loop. */
     private final Map<PeerId, List<Circuit>> circuitsByDestination = new HashMap<>();
@@ -243,12 +243,9 @@ public final class RelayService implements HostProtocol {
     }
 
     private CircuitEnd.Meter meter(HostConnection connection) {
-        BandwidthLimiter ownRate = rateLimiters.computeIfAbsent(
-                connection.remote(), peer -> new BandwidthLimiter(() -> limits.bytesPerSecond()));
-        return (bytes, nowNs) -> {
-            monitor.add("bytes", bytes);
-            return Math.max(ownRate.charge(bytes, nowNs), totalRate.charge(bytes, nowNs));
-        };
+        FairRate ownRate = rateLimiters.computeIfAbsent(
+                connection.remote(), peer -> new FairRate(() -> limits.bytesPerSecond(), 0));
+        return new CircuitEnd.Meter(ownRate, totalRate, bytes -> monitor.add("bytes", bytes));
     }
 
     /** The HOP stream of a client that requests a reservation or a circuit. */

@@ -8,9 +8,9 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.text.SettingHint;
+import dev.starling.internal.core.util.FairRate;
 import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.host.serving.ServiceMonitor;
 import dev.starling.internal.host.spi.InternalHost;
@@ -56,7 +56,9 @@ public final class Mailboxes implements TextServer {
     private final ServiceMonitor monitor = new ServiceMonitor("mailbox");
     private volatile ServicePolicy policy = ServicePolicy.OPEN;
     private volatile int connectionsMax = Integer.MAX_VALUE;
-    private final BandwidthLimiter totalRate = new BandwidthLimiter(() -> policy.totalBytesPerSecond());
+    /** Guarded by its own monitor. */
+    private final FairRate totalRate = new FairRate(() -> policy.totalBytesPerSecond(), 0);
+
     private MailboxLimits limits;
     private long numbers;
     private boolean changed;
@@ -205,14 +207,6 @@ public final class Mailboxes implements TextServer {
         monitor.refused("connection", Refusal.FULL, Optional.empty(), Optional.empty());
     }
 
-    /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
-    @Override
-    public Duration throttleDelay(int bytes) {
-        monitor.add("bytes", bytes);
-        long nowNs = host.eventLoop().nowNs();
-        return Duration.ofNanos(Math.max(0, totalRate.charge(bytes, nowNs) - nowNs));
-    }
-
     /** Adds a client whose address is unknown. It is dismissed if the server has an allow-list. */
     @Override
     public ClientSession accept(ClientConnection visitor) {
@@ -234,11 +228,25 @@ public final class Mailboxes implements TextServer {
     private final class MailboxSession implements ClientSession {
         private final ClientConnection visitor;
         private final Optional<IpAddress> address;
+        private final FairRate.Flow share;
         private long number;
 
         MailboxSession(ClientConnection visitor, Optional<IpAddress> address) {
             this.visitor = visitor;
             this.address = address;
+            synchronized (totalRate) {
+                share = totalRate.newFlow();
+            }
+        }
+
+        @Override
+        public Duration throttleDelay(int bytes) {
+            monitor.add("bytes", bytes);
+            long nowNs = host.eventLoop().nowNs();
+            synchronized (totalRate) {
+                share.charge(bytes, nowNs);
+                return Duration.ofNanos(share.delayNs(nowNs));
+            }
         }
 
         void begin() {

@@ -9,15 +9,16 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.core.text.SettingHint;
+import dev.starling.internal.core.util.FairRate;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.listen.DualStackListener;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
-import dev.starling.internal.host.serving.BandwidthLimiter;
 import dev.starling.internal.host.serving.FairShare;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.ServiceMonitor;
+import dev.starling.internal.host.serving.Throttle;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.transfer.wormhole.transit.RelayDesk;
 import dev.starling.internal.transfer.wormhole.transit.TransitKeys;
@@ -100,11 +101,14 @@ public final class TransitRelay implements AutoCloseable {
     /** The same for a partner that has a backlog. The time restarts whenever its socket accepts data. */
     private static final long DRAIN_IDLE_NS = 30_000_000_000L;
 
+    /** The time after which unsent data shows that the partner reads slowly, and is not merely on its way to the socket. */
+    private static final long BACKLOG_CHECK_NS = RESET_DELAY_NS / 4;
+
     private final ProtocolHost host;
     private final ByteBudget memory;
     private volatile Settings settings;
     private final ServiceMonitor monitor = new ServiceMonitor("transit");
-    private final BandwidthLimiter totalRate;
+    private final FairRate totalRate;
     private final Listening listening;
     private final Map<Long, Client> ends = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
@@ -115,7 +119,7 @@ public final class TransitRelay implements AutoCloseable {
         this.host = host;
         settings = initial;
         memory = InternalHost.of(host).budgets().get(HeapBudgets.Use.BACKLOGS);
-        totalRate = new BandwidthLimiter(() -> settings.policy().totalBytesPerSecond());
+        totalRate = new FairRate(() -> settings.policy().totalBytesPerSecond(), 0);
         listening = DualStackListener.open(address, at -> host.listenRaw(at, this::accepted));
     }
 
@@ -286,23 +290,28 @@ public final class TransitRelay implements AutoCloseable {
 
         private final AtomicLong unsent = new AtomicLong();
         private final ByteBudget.Backlog backlog;
-        private final BandwidthLimiter ownRate = new BandwidthLimiter(() -> Math.max(0, settings.bytesPerSecond()));
-        /** The rest of the last read, which waits for the rate limits. It already counts as unsent data of the partner. */
-        private @Nullable ByteBuffer held;
+        /** What it holds already counts as unsent data of the partner. */
+        private final Throttle throttle;
 
         private volatile boolean full;
-        private boolean throttled;
         private boolean joined;
-        private boolean finished;
+        private volatile boolean finished;
         private boolean closed;
         private LinkLoop.@Nullable Timer reset;
-        private long resetDelayNs;
+        /** Whether this client still had a backlog some time after its partner failed. */
+        private boolean slowReader;
 
         Client(long number, Link link) {
             this.number = number;
             this.link = link;
             address = link.remoteAddress().endpoint().map(Endpoint::ip);
-            timer = link.loop().timer(this::due);
+            timer = link.loop().timer(this::endWait);
+            throttle = new Throttle(
+                    link.loop(),
+                    new FairRate(() -> settings.bytesPerSecond(), 0),
+                    totalRate,
+                    this::forward,
+                    this::updateReading);
             backlog = memory.backlog(() -> link.loop().execute(() -> {
                 InternalHost.of(host)
                         .reached(MemoryLimits.of(
@@ -322,14 +331,9 @@ public final class TransitRelay implements AutoCloseable {
             }
         }
 
-        /** Handles the timer: either the wait for a partner has timed out, or the rate limit's pause has ended. */
-        private void due() {
-            timer.at(Env.NEVER);
-            Client to = other;
-            if (to == null) {
+        private void endWait() {
+            if (other == null) {
                 link.abort();
-            } else {
-                forward(to);
             }
         }
 
@@ -370,41 +374,21 @@ public final class TransitRelay implements AutoCloseable {
             }
             Client to = Objects.requireNonNull(other);
             int count = data.remaining();
-            held = ByteBuffer.allocate(count).put(data).flip();
             if (to.unsent.addAndGet(count) > unsentMax()) {
                 // The partner clears the flag when it has sent enough, at the latest after these bytes.
                 full = true;
+                updateReading();
             }
-            forward(to);
+            throttle.add(ByteBuffer.allocate(count).put(data).flip());
         }
 
-        /** Forwards held data as far as the rate limits allow, and reads again only after all of it has been paid for. */
-        private void forward(Client to) {
-            long nowNs = link.loop().nowNs();
-            long resumeNs = nowNs;
-            while (held != null && resumeNs <= nowNs) {
-                int count = release(to, Math.min(ownRate.quantumBytes(), totalRate.quantumBytes()));
-                resumeNs = Math.max(ownRate.charge(count, nowNs), totalRate.charge(count, nowNs));
-            }
-            throttled = resumeNs > nowNs;
-            if (throttled) {
-                timer.at(resumeNs);
-            }
-            link.reading(!full && !throttled);
+        private void forward(ByteBuffer part) {
+            monitor.add("bytes", part.remaining());
+            Objects.requireNonNull(other).writeCounted(part, false);
         }
 
-        /** Passes up to {@code bytesMax} held bytes to the partner, and returns their number. */
-        private int release(Client to, int bytesMax) {
-            ByteBuffer data = held;
-            if (data == null) {
-                return 0;
-            }
-            int count = Math.min(bytesMax, data.remaining());
-            to.writeCounted(data.slice(data.position(), count), false);
-            data.position(data.position() + count);
-            held = data.hasRemaining() ? data : null;
-            monitor.add("bytes", count);
-            return count;
+        private void updateReading() {
+            link.reading(!full && !throttle.isPaused());
         }
 
         @Override
@@ -419,20 +403,24 @@ public final class TransitRelay implements AutoCloseable {
             if (from != null && from.full && left < unsentMax() / 2) {
                 from.link.loop().execute(() -> {
                     from.full = false;
-                    from.link.reading(!from.throttled);
+                    from.updateReading();
                 });
             }
         }
 
-        private void drainAndReset(boolean slowReader) {
-            resetDelayNs = slowReader ? DRAIN_IDLE_NS : RESET_DELAY_NS;
+        private void drainAndReset() {
             reset = link.loop().timer(link::abort);
             postponeReset();
+            LinkLoop.Timer check = link.loop().timer(() -> {
+                slowReader = unsent.get() > 0;
+                postponeReset();
+            });
+            check.at(link.loop().nowNs() + BACKLOG_CHECK_NS);
         }
 
         private void postponeReset() {
             if (reset != null) {
-                reset.at(closed ? Env.NEVER : link.loop().nowNs() + resetDelayNs);
+                reset.at(closed ? Env.NEVER : link.loop().nowNs() + (slowReader ? DRAIN_IDLE_NS : RESET_DELAY_NS));
             }
         }
 
@@ -455,18 +443,15 @@ public final class TransitRelay implements AutoCloseable {
             ends.remove(number);
             endWork();
             backlog.close();
+            throttle.close();
             Client to = other;
             if (to == null) {
                 synchronized (matcher) {
                     matcher.left(number);
                 }
-            } else if (finished) {
-                to.link.loop().execute(to.link::finish);
-            } else {
-                // Held data still reaches the partner, but it does not show that the partner reads slowly.
-                boolean slowReader = to.unsent.get() > (held == null ? 0 : held.remaining());
-                totalRate.charge(release(to, Integer.MAX_VALUE), link.loop().nowNs());
-                to.link.loop().execute(() -> to.drainAndReset(slowReader));
+            } else if (!finished || !to.finished) {
+                // Even after a half-close, a partner that can still send must learn that nobody reads.
+                to.link.loop().execute(to::drainAndReset);
             }
         }
     }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The allow-lists and total limits of the transit relay and the mailbox server. */
@@ -56,7 +57,7 @@ class ServerAdmissionTest {
                             relay.addresses().getFirst(),
                             connected -> {
                                 link = connected;
-                                send(("please relay " + token.repeat(64) + "\n").getBytes(US_ASCII));
+                                send(("please relay " + token.repeat(64 / token.length()) + "\n").getBytes(US_ASCII));
                                 return this;
                             },
                             (code, reason) -> closed = true);
@@ -213,11 +214,14 @@ class ServerAdmissionTest {
     void mailbox_messages_beyond_the_total_rate_delay_the_next_read() {
         Mailboxes mailboxes = mailboxes();
         mailboxes.configure(MailboxLimits.DEFAULT, 10, ServicePolicy.OPEN.totalBytesPerSecond(1000));
-        assertThat(mailboxes.throttleDelay(1000)).isZero();
-        assertThat(mailboxes.throttleDelay(3000)).isEqualTo(Duration.ofSeconds(3));
+        TextServer.ClientSession client = new MailboxClient(mailboxes, INSIDE).visit;
+        TextServer.ClientSession other = new MailboxClient(mailboxes, OUTSIDE).visit;
+        assertThat(client.throttleDelay(1000)).isZero();
+        assertThat(client.throttleDelay(3000)).isEqualTo(Duration.ofSeconds(3));
+        assertThat(other.throttleDelay(100)).isEqualTo(Duration.ofMillis(200));
 
         mailboxes.configure(MailboxLimits.DEFAULT, 10, ServicePolicy.OPEN.totalBytesPerSecond(1_000_000));
-        assertThat(mailboxes.throttleDelay(1000)).isEqualTo(Duration.ofMillis(1));
+        assertThat(client.throttleDelay(1000)).isEqualTo(Duration.ofMillis(1));
     }
 
     @Test
@@ -299,5 +303,61 @@ class ServerAdmissionTest {
         assertThat(other.received - handshake).isEqualTo(1_000_000);
         assertThat(other.closed).isTrue();
         assertThat(other.finished).isFalse();
+    }
+
+    @Test
+    void a_reset_just_after_a_write_reaches_the_partner_within_two_seconds() {
+        TransitRelay relay = transit(10, ServicePolicy.OPEN.totalBytesPerSecond(2_000));
+        TransitClient receiver = new TransitClient(relay, "a");
+        TransitClient sender = new TransitClient(relay, "a");
+        sender.send(new byte[1_000]);
+        world.run(Duration.ofMillis(100));
+        sender.link.loop().execute(sender.link::abort);
+
+        world.run(Duration.ofSeconds(2));
+        assertThat(receiver.closed).isTrue();
+        assertThat(receiver.received).isEqualTo(1_000 + "ok\n".length());
+    }
+
+    @Test
+    void a_client_that_fails_after_a_half_close_does_not_leave_its_partner_stalled() {
+        TransitRelay relay = transit(10, ServicePolicy.OPEN);
+        TransitClient sender = new TransitClient(relay, "a");
+        TransitClient failing = new TransitClient(relay, "a");
+        failing.link.loop().execute(failing.link::finish);
+        settle();
+        failing.link.loop().execute(failing.link::abort);
+        sender.closed = false;
+        sender.send(new byte[3 << 20]);
+
+        world.run(Duration.ofSeconds(5));
+        assertThat(sender.closed).isTrue();
+        assertThat(relay.counters()).containsEntry("connections", 0L);
+    }
+
+    @Test
+    @Tag("large")
+    void three_hundred_senders_under_a_total_rate_all_advance_in_every_two_seconds_and_keep_the_rate() {
+        int rate = 100_000;
+        TransitRelay relay = transit(600, ServicePolicy.OPEN.totalBytesPerSecond(rate));
+        List<TransitClient> receivers = new ArrayList<>();
+        List<TransitClient> senders = new ArrayList<>();
+        for (int pair = 0; pair < 300; pair++) {
+            receivers.add(new TransitClient(relay, "%04x".formatted(pair)));
+            senders.add(new TransitClient(relay, "%04x".formatted(pair)));
+        }
+        senders.forEach(sender -> sender.send(new byte[120_000]));
+        world.run(Duration.ofSeconds(2));
+
+        for (int period = 0; period < 4; period++) {
+            receivers.forEach(receiver -> receiver.received = 0);
+            world.run(Duration.ofSeconds(2));
+            assertThat(receivers).allMatch(receiver -> receiver.received > 0);
+            assertThat(receivers.stream()
+                            .mapToLong(receiver -> receiver.received)
+                            .sum())
+                    .isBetween(3L * rate / 2, 5L * rate / 2);
+        }
+        relay.close();
     }
 }

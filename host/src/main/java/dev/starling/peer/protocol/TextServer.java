@@ -16,11 +16,6 @@ public interface TextServer {
         return accept(client);
     }
 
-    /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
-    default Duration throttleDelay(int bytes) {
-        return Duration.ZERO;
-    }
-
     /**
      * The server's handle to a client connection. The server may call it from any thread, and its methods must not
      * block.
@@ -40,6 +35,11 @@ public interface TextServer {
     interface ClientSession {
         /** Called with a message from the client. */
         void received(String text);
+
+        /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
+        default Duration throttleDelay(int bytes) {
+            return Duration.ZERO;
+        }
 
         /** Called when the connection has ended. */
         void disconnected();

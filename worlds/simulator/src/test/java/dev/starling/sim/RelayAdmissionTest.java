@@ -143,15 +143,19 @@ final class RelayAdmissionTest {
         List<Stream> streams = List.of(
                 connect(behindNat(), receiver).open(SINK),
                 connect(behindNat(), receiver).open(SINK));
+        long bytesBefore = counters().get("bytes");
         Duration start = world.elapsed();
         for (Stream stream : streams) {
             stream.write(new byte[200_000]);
             stream.closeWrite();
         }
-        world.run(Duration.ofSeconds(25));
+        assertThat(world.runUntil(() -> arrivals.size() == 2, Duration.ofSeconds(25)))
+                .isTrue();
 
-        assertThat(arrivals).hasSize(2);
-        assertThat(arrivals.getLast().minus(start)).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(22));
-        assertThat(counters().get("bytes")).isGreaterThan(400_000);
+        // The peers also open further circuits, because the slow ones seem to have failed.
+        Duration took = arrivals.getLast().minus(start);
+        long bytes = counters().get("bytes") - bytesBefore;
+        assertThat(bytes).isGreaterThan(400_000);
+        assertThat(took).isBetween(Duration.ofMillis(bytes / 20 - 1_500), Duration.ofMillis(bytes / 20));
     }
 }

@@ -147,7 +147,7 @@ public final class TextStreams {
 
         @Override
         public void received(ByteBuffer message) {
-            Duration delay = server.throttleDelay(message.remaining());
+            Duration delay = visit == null ? Duration.ZERO : visit.throttleDelay(message.remaining());
             super.received(message);
             if (delay.isPositive()) {
                 reading(false);

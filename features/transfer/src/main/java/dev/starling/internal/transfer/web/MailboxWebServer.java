@@ -121,13 +121,13 @@ public final class MailboxWebServer implements AutoCloseable {
                         @Override
                         public void binary(byte[] message) {
                             visit.received(new String(message, StandardCharsets.UTF_8));
-                            pause(mailboxes.throttleDelay(message.length));
+                            pause(visit.throttleDelay(message.length));
                         }
 
                         @Override
                         public void text(String message) {
                             visit.received(message);
-                            pause(mailboxes.throttleDelay(message.getBytes(StandardCharsets.UTF_8).length));
+                            pause(visit.throttleDelay(message.getBytes(StandardCharsets.UTF_8).length));
                         }
                     },
                     PING_INTERVAL_MS);

@@ -6,6 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.collections.ExpiringMap;
+import dev.starling.internal.core.util.FairRate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ final class Allocation {
     long sinceMs;
     /** The time of the last relayed datagram, or else of the creation. */
     long usedNs;
+    /** Its share of the server's total rate, once it has carried data. */
+    FairRate.@Nullable Flow share;
     /** The reservation token for the next port, if one was requested. */
     Optional<Bytes> token = Optional.empty();
 

@@ -12,7 +12,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.core.Subnet;
 import dev.starling.internal.core.collections.RateTable;
-import dev.starling.internal.core.collections.TokenBucket;
+import dev.starling.internal.core.util.FairRate;
 import dev.starling.internal.nat.stun.StunAttribute;
 import dev.starling.internal.nat.stun.StunCodec;
 import dev.starling.internal.nat.stun.StunMessage;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A TURN server (RFC 8656). It creates allocations for authenticated clients, and relays datagrams between them and
@@ -80,7 +79,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
 
     private RateTable<IpAddress> requestRates;
     private RateTable<Authenticator.User> dataRates;
-    private @Nullable TokenBucket totalRate;
+    private final FairRate totalRate = new FairRate(() -> this.policy.totalBytesPerSecond(), DATAGRAM_BYTES_MAX);
     private final Map<DropReason, Long> dropped = new EnumMap<>(DropReason.class);
     private long answered;
     private long refused;
@@ -149,10 +148,6 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             allocations.limits(limits);
             requestRates = requestRates(limits);
             dataRates = dataRates(limits);
-        }
-        long total = policy.totalBytesPerSecond();
-        if (total != this.policy.totalBytesPerSecond()) {
-            totalRate = total == 0 ? null : TokenBucket.perSecond(total, burstBytes(total));
         }
         this.policy = policy;
         revocationDue |= allocations.size() > 0;
@@ -334,7 +329,10 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             drop(DropReason.USER_RATE);
             return false;
         }
-        if (totalRate != null && !totalRate.take(bytes, env.nowNs())) {
+        if (allocation.share == null) {
+            allocation.share = totalRate.newFlow();
+        }
+        if (!allocation.share.tryTake(bytes, env.nowNs())) {
             drop(DropReason.TOTAL_RATE);
             refusals.add("datagram", Refusal.BANDWIDTH, allocation.user.from());
             return false;
