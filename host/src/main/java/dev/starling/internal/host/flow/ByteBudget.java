@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ByteBudget {
     /** Backlogs are counted in whole steps, so that a stream of short messages never takes the shared lock. */
-    private static final int STEP_BYTES = 16 << 10;
+    private static final int STEP_BYTES = 4 << 10;
 
     private final long limitBytes;
     /** The backlogs that are not empty, ordered by the time at which they began or last made progress. */

@@ -297,7 +297,7 @@ final class ConnectionStreams {
         failPendingOpens("the connection is closed: " + reason);
     }
 
-    /** Resets the longest stalled stream with a full window in the resource scope that is at its limit, and returns whether there is one. */
+    /** Resets the longest stalled stream in the resource scope that is at its limit, and returns whether there is one. */
     boolean evictStalledReader(String scope, String protocol) {
         Optional<HostedStream> stalled = connection.host().backlogs.holders().stream()
                 .filter(stream -> sharesScope(stream, scope, protocol) && stream.hasBacklog())

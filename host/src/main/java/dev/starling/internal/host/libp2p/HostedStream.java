@@ -4,7 +4,6 @@ import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.OutgoingMessage;
-import dev.starling.internal.host.flow.ReceiveWindow;
 import dev.starling.internal.host.flow.StreamUsage;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.resources.SendCredit;
@@ -163,10 +162,10 @@ final class HostedStream implements ApplicationStream, StreamListener {
         }
     }
 
-    /** Returns whether enough data is unread to make the sender wait for a window update. */
+    /** Returns whether an eviction would free memory. */
     boolean hasBacklog() {
         synchronized (lock) {
-            return failure == null && in.size() >= ReceiveWindow.INITIAL_BYTES / 2;
+            return failure == null && in.size() > 0;
         }
     }
 

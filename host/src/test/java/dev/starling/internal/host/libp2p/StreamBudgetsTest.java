@@ -97,6 +97,22 @@ class StreamBudgetsTest {
     }
 
     @Test
+    void many_stalled_short_messages_do_not_reset_an_active_stream() {
+        Libp2pHost client = net.host(
+                2,
+                options -> options.resources(limits -> limits.system(new ResourceLimits.Limit(
+                        limits.system().connections(), limits.system().streams(), 1 << 20))));
+        Libp2pHost server = net.host(1);
+        server.handle("/short", stream -> stream.write(new byte[12_000]));
+        Connection stalled = client.connect(Optional.empty(), server.addresses(), false, Duration.ofSeconds(30));
+        for (int i = 0; i < 100; i++) {
+            stalled.open("/short").readExactly(1);
+        }
+
+        assertThat(connect(client, 3).open("/source").readAll(BYTES)).hasSize(BYTES);
+    }
+
+    @Test
     void unread_data_of_a_lost_connection_stays_in_the_budget_and_can_be_evicted() {
         HostedConnection connection = (HostedConnection) connect(options -> options);
         HostedStream stream = (HostedStream) openUnread(connection);

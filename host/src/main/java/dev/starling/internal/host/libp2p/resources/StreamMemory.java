@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamMemory {
     private static final int STEP_BYTES = 64 << 10;
+    /** The step below {@link #STEP_BYTES}, so that a short message does not count as several times its size. */
+    private static final int SMALL_STEP_BYTES = 16 << 10;
     /** Amounts up to this size are not counted, because every stream uses that much anyway. */
     private static final int FREE_BYTES = 4 << 10;
 
@@ -39,7 +41,8 @@ public final class StreamMemory {
     }
 
     private boolean grow(int bytes) {
-        long wanted = (bytes + STEP_BYTES - 1L) / STEP_BYTES * STEP_BYTES;
+        long step = bytes < STEP_BYTES ? SMALL_STEP_BYTES : STEP_BYTES;
+        long wanted = Math.ceilDiv(bytes, step) * step;
         Reservation present = reservation;
         Optional<Refusal> refusal = present == null ? reserveFirst(wanted) : present.resize(wanted, Priority.ALWAYS);
         if (refusal.isPresent()) {
