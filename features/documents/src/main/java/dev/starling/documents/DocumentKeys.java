@@ -10,8 +10,12 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
+import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -24,8 +28,32 @@ record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
     /** Key derivation is slow, and all peers and seeds of a simulated test open the same documents. */
     private static final ResultCache<DocumentKeys> SIMULATED = new ResultCache<>(4096);
 
-    /** Derives the keys for a host. The keys of a real peer are never cached. */
+    /** Derives the keys for a host, from the composed form of both texts. The keys of a real peer are never cached. */
     static DocumentKeys of(ProtocolHost host, String name, String secret) {
+        return exact(
+                host,
+                Normalizer.normalize(name, Normalizer.Form.NFC),
+                Normalizer.normalize(secret, Normalizer.Form.NFC));
+    }
+
+    /** Returns the other keys under which a release that did not normalize texts may have stored the document. */
+    static List<DocumentKeys> ofOtherSpellings(ProtocolHost host, String name, String secret) {
+        Set<List<String>> spellings = new LinkedHashSet<>();
+        for (String oneName : spellings(name)) {
+            spellings(secret).forEach(oneSecret -> spellings.add(List.of(oneName, oneSecret)));
+        }
+        return spellings.stream()
+                .skip(1)
+                .map(texts -> exact(host, texts.getFirst(), texts.getLast()))
+                .toList();
+    }
+
+    private static List<String> spellings(String text) {
+        return List.of(
+                Normalizer.normalize(text, Normalizer.Form.NFC), text, Normalizer.normalize(text, Normalizer.Form.NFD));
+    }
+
+    static DocumentKeys exact(ProtocolHost host, String name, String secret) {
         if (!InternalHost.of(host).isSimulated()) {
             return derive(name, secret);
         }

@@ -1,6 +1,9 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
+import dev.starling.document.Document;
 import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
@@ -131,7 +134,7 @@ public final class Documents {
      * This call blocks while the key is derived and the content is loaded. Opening the same document again returns the
      * same object, which must be closed as often as it was opened.
      *
-     * @param name the name of the document
+     * @param name the name of the document; names and secrets that differ only in Unicode's composition of accents are the same
      * @param secret the secret that grants read and write access; peers that only forward updates see neither the name
      *     nor the content
      * @throws IllegalArgumentException if the secret is empty
@@ -139,12 +142,12 @@ public final class Documents {
      *     before it loads the content
      */
     public OpenDocument open(String name, String secret) {
-        return open(privateKeys(name, secret));
+        return openSpelled(name, requireSecret(name, secret));
     }
 
     /** Like {@link #open}, for a document without a secret: every peer that knows or guesses its name can read and edit it. */
     public OpenDocument openPublic(String name) {
-        return open(publicKeys(name));
+        return openSpelled(name, "");
     }
 
     /**
@@ -156,12 +159,20 @@ public final class Documents {
      * @throws PeerException with {@code STORAGE} if the deletion cannot be written
      */
     public boolean delete(String name, String secret) {
-        return delete(privateKeys(name, secret));
+        return deleteSpelled(name, requireSecret(name, secret));
     }
 
     /** Like {@link #delete}, for a document of {@link #openPublic}. */
     public boolean deletePublic(String name) {
-        return delete(publicKeys(name));
+        return deleteSpelled(name, "");
+    }
+
+    private boolean deleteSpelled(String name, String secret) {
+        boolean stored = delete(DocumentKeys.of(host, Objects.requireNonNull(name, "name"), secret));
+        for (DocumentKeys other : otherSpellings(name, secret)) {
+            stored |= delete(other);
+        }
+        return stored;
     }
 
     private boolean delete(DocumentKeys keys) {
@@ -186,20 +197,44 @@ public final class Documents {
         return stored.get();
     }
 
-    private DocumentKeys privateKeys(String name, String secret) {
+    private static String requireSecret(String name, String secret) {
         Objects.requireNonNull(name, "name");
         if (Objects.requireNonNull(secret, "secret").isEmpty()) {
             throw new IllegalArgumentException("the secret of the document \"" + name + "\" is empty. Pass a secret, or"
                     + " call Documents.openPublic to admit every peer that knows the name");
         }
-        return DocumentKeys.of(host, name, secret);
+        return secret;
     }
 
-    private DocumentKeys publicKeys(String name) {
-        return DocumentKeys.of(host, Objects.requireNonNull(name, "name"), "");
+    private TopicDocument openSpelled(String name, String secret) {
+        TopicDocument document = open(DocumentKeys.of(host, Objects.requireNonNull(name, "name"), secret));
+        if (document.takeFirstOpening()) {
+            otherSpellings(name, secret).forEach(other -> mergeStored(other, document));
+        }
+        return document;
     }
 
-    private TopicDocument open(DocumentKeys keys) {
+    private List<DocumentKeys> otherSpellings(String name, String secret) {
+        return open.journals.isEmpty() ? List.of() : DocumentKeys.ofOtherSpellings(host, name, secret);
+    }
+
+    /** The other journal stays until the document is deleted, so nothing is lost if it cannot be read now. */
+    private void mergeStored(DocumentKeys other, TopicDocument into) {
+        Document stored = new Document(0);
+        ProblemReporter problems = new ProblemReporter(other.name(), host, open::report);
+        new DocumentStore(
+                        open.journals.orElseThrow(),
+                        other,
+                        OptionalLong.empty(),
+                        stored,
+                        problems,
+                        open.shared.queueBytesMax())
+                .close();
+        into.applyDifference(stored.encodeState());
+        CRDT.heldUpdates(stored).forEach(update -> into.applyDifference(update.backingArray()));
+    }
+
+    TopicDocument open(DocumentKeys keys) {
         if (Thread.currentThread().isInterrupted()) {
             throw new PeerException(
                     PeerException.Code.INTERRUPTED,

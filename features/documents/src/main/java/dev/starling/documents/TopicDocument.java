@@ -108,6 +108,7 @@ final class TopicDocument extends OpenDocument {
     private long nowNs;
     private boolean stopped;
     private int opened;
+    private boolean everOpened;
     private @Nullable Presence presence;
     private final EphemeralStreams ephemeral;
 
@@ -631,6 +632,15 @@ final class TopicDocument extends OpenDocument {
             }
         }
         return this;
+    }
+
+    /** Returns true for the first caller only. */
+    boolean takeFirstOpening() {
+        synchronized (lock) {
+            boolean first = !everOpened;
+            everOpened = true;
+            return first;
+        }
     }
 
     @Override

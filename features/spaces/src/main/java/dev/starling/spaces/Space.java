@@ -18,6 +18,7 @@ import dev.starling.internal.spaces.sync.Replica;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.Inbox;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -105,7 +106,8 @@ public final class Space implements Predicate<PeerId> {
      */
     public OpenDocument document(String name) {
         // This is the name that other replicas decode.
-        return driver.documents.open(Bytes.utf8(requireName(name)).text());
+        return driver.documents.open(
+                Normalizer.normalize(Bytes.utf8(requireName(name)).text(), Normalizer.Form.NFC));
     }
 
     /** Returns the names of the documents that this device can read, in alphabetical order. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -60,6 +61,18 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         return Multibase.BASE32.encodeDigits(Bytes.wrap(bytes));
     }
 
+    /** Names that differ only in the composition of accents share a folder. One from a release that did not compose them stays in use. */
+    public NameFolder {
+        String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
+        String decomposed = Normalizer.normalize(name, Normalizer.Form.NFD);
+        if (!composed.equals(decomposed) || !composed.equals(name)) {
+            name = Stream.of(name, composed, decomposed)
+                    .filter(spelling -> Files.isDirectory(path(profile, kind, spelling)))
+                    .findFirst()
+                    .orElse(composed);
+        }
+    }
+
     /** Returns whether a secret has the form of those from {@link #newSecret}. */
     public static boolean isGenerated(String secret) {
         return GENERATED.matcher(secret).matches();
@@ -84,6 +97,10 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
 
     /** Returns the folder. Its name ends in a hash, because a name may be long, or differ from another only in its case. */
     public Path path() {
+        return path(profile, kind, name);
+    }
+
+    private static Path path(UserFolders profile, Kind kind, String name) {
         String readable = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "_");
         return kind.folderIn(profile)
                 .resolve(readable.substring(0, Math.min(readable.length(), READABLE_CHARS_MAX)) + "-" + hash(name));
