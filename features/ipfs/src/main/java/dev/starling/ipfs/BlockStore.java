@@ -234,6 +234,22 @@ public final class BlockStore implements AutoCloseable {
         }
     }
 
+    /** Erases all blocks that no pin holds, such as those of content that was only fetched. It may block on the disk. */
+    public void clearCache() {
+        locked(() -> {
+            List.copyOf(cached.keySet()).forEach(this::eraseIfCached);
+            return true;
+        });
+    }
+
+    private void eraseIfCached(Multihash hash) {
+        Integer bytes = cached.remove(hash);
+        if (bytes != null) {
+            cachedBytes -= cost(bytes);
+            storage.delete(hash);
+        }
+    }
+
     private static long cost(int bytes) {
         return bytes < 0 ? 0 : (long) bytes + OVERHEAD_BYTES;
     }
@@ -259,7 +275,7 @@ public final class BlockStore implements AutoCloseable {
         }
     }
 
-    /** Returns whether the pin existed. Its blocks stay in the cache until their space is needed. */
+    /** Returns whether the pin existed. Its blocks are erased unless another pin holds them. */
     boolean unpin(Cid root) {
         return locked(() -> {
             if (pins.containsKey(root)) {
@@ -270,6 +286,7 @@ public final class BlockStore implements AutoCloseable {
             List<Multihash> blocks = pins.remove(root);
             if (blocks != null) {
                 blocks.forEach(this::release);
+                blocks.forEach(this::eraseIfCached);
             }
             return blocks != null;
         });

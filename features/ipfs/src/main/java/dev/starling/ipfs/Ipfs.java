@@ -238,8 +238,8 @@ public final class Ipfs {
     }
 
     /**
-     * Stops serving and announcing content that was added, imported or pinned. Blocks in the store become part of its cache, and are served
-     * until their space is needed. Records in the DHT remain until they expire.
+     * Stops serving and announcing content that was added, imported or pinned. Its blocks are erased from the store, unless
+     * another pin holds them. Records in the DHT remain until they expire.
      *
      * @return false if the peer had no such content
      */

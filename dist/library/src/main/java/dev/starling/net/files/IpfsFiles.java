@@ -1,10 +1,12 @@
 package dev.starling.net.files;
 
 import dev.starling.internal.ipfs.disk.IpfsDisk;
+import dev.starling.internal.transfer.disk.WorkingFiles;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.Destination;
 import dev.starling.ipfs.Source;
 import dev.starling.peer.PeerException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 
@@ -42,13 +44,27 @@ public final class IpfsFiles {
 
     /**
      * Returns the destination for one download, which becomes the file or folder {@code target}. Until it is complete, the data is in
-     * {@code NAME.part}, from which the same download resumes. An existing target is never replaced. Names are changed as far as the file
+     * {@code NAME.part} and its record in {@code NAME.part.has}, from which the same download resumes; {@link #discard} deletes both.
+     * A crash can also leave an entry {@code .starling-*}, which the next download into that folder removes. An existing target is never replaced. Names are changed as far as the file
      * system requires, and symbolic links that could lead out of the target are left out.
      *
      * @throws PeerException with {@code STORAGE} if the path is a root directory
      */
     public static Destination destination(Path target) {
         return IpfsDisk.destination(target);
+    }
+
+    /**
+     * Deletes the partial download of a target, and returns whether there was one. The target itself stays.
+     *
+     * @throws PeerException with {@code STORAGE} if the download is running, or its files are not Starling's or cannot be deleted
+     */
+    public static boolean discard(Path target) {
+        try {
+            return WorkingFiles.discard(target);
+        } catch (IOException e) {
+            throw WorkingFiles.cannotWrite(WorkingFiles.part(target), e);
+        }
     }
 
     /**

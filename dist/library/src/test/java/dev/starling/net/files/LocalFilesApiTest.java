@@ -1,8 +1,10 @@
 package dev.starling.net.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.encoding.Cid;
+import dev.starling.internal.transfer.disk.WorkingFiles;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
@@ -60,5 +62,43 @@ class LocalFilesApiTest {
 
         assertThat(root.resolve("copy/plan.txt")).hasContent("soup");
         assertThat(root.resolve("copy/.secret")).doesNotExist();
+    }
+
+    @Test
+    void removed_content_is_erased_unless_another_pin_holds_it() throws IOException {
+        Path photo = Files.write(notes.resolve("photo"), new byte[100_000]);
+        try (BlockStore store = IpfsFiles.store(root.resolve("blocks"), 1 << 20);
+                SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            Ipfs ipfs = Ipfs.on(
+                    world.peer(options -> options.srp(false)),
+                    IpfsOptions.defaults().withoutDht().store(store));
+            Cid folder = ipfs.pin(IpfsPath.of(ipfs.add(IpfsFiles.source(notes))));
+            Cid file = ipfs.pin(IpfsPath.of(ipfs.add(IpfsFiles.source(photo))));
+
+            ipfs.remove(folder);
+            assertThat(store.bytes()).isBetween(100_000L, 100_500L);
+            ipfs.remove(file);
+            assertThat(store.bytes()).isZero();
+        }
+    }
+
+    @Test
+    void a_partial_download_can_be_discarded_but_another_programs_files_stay() throws IOException {
+        Path target = root.resolve("film");
+        Path part = Files.writeString(root.resolve("film.part"), "half");
+        assertThat(IpfsFiles.discard(target)).isFalse();
+        Path record = Files.writeString(root.resolve("film.part.has"), "the notes of another program");
+        assertThatThrownBy(() -> IpfsFiles.discard(target)).hasMessageContaining("not a partial download");
+        assertThat(part).exists();
+
+        Files.delete(part);
+        Files.delete(record);
+        Listing listing = new Listing("film", false, List.of(new Listing.Entry("film", false, 4, 0644, 0)));
+        try (WorkingFiles running = new WorkingFiles(target, listing, 1 << 20)) {
+            Files.writeString(part, "half");
+            assertThatThrownBy(() -> IpfsFiles.discard(target)).hasMessageContaining("is being written");
+        }
+        assertThat(IpfsFiles.discard(target)).isTrue();
+        assertThat(List.of(part, record)).noneMatch(Files::exists);
     }
 }

@@ -63,13 +63,7 @@ public final class WorkingFiles implements Closeable {
         if (recorded && !Files.isRegularFile(record, NOFOLLOW_LINKS)) {
             throw foreign(record);
         }
-        // Two downloads into the same files would undo each other's work.
-        lock = LockedFile.tryLock(record, LockedFile.Option.BEST_EFFORT, NOFOLLOW_LINKS)
-                .orElseThrow(
-                        () -> new PeerException(
-                                PeerException.Code.STORAGE,
-                                part(target)
-                                        + " is being written by another program; wait for it to finish, or save somewhere else"));
+        lock = claim(target);
         channel = lock.channel();
         try {
             resumed = resume(listing, pieceBytes);
@@ -77,6 +71,48 @@ public final class WorkingFiles implements Closeable {
             lock.close();
             throw e;
         }
+    }
+
+    /**
+     * Deletes what an unfinished download has left, and returns whether there was anything.
+     *
+     * @throws PeerException with STORAGE if a name is taken by another program or a running download
+     */
+    public static boolean discard(Path target) throws IOException {
+        Path record = record(target);
+        if (!Files.isRegularFile(record, NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (LockedFile lock = claim(target)) {
+            ByteBuffer all = read(lock.channel());
+            boolean begun = FileTrees.exists(part(target));
+            if (!isRecord(all) && (begun || all.limit() >= HEAD_BYTES)) {
+                throw foreign(record);
+            }
+            FileTrees.delete(part(target));
+            syncParent(record);
+            Files.delete(record);
+        }
+        return true;
+    }
+
+    /** Two downloads into the same files would undo each other's work. */
+    private static LockedFile claim(Path target) throws IOException {
+        return LockedFile.tryLock(record(target), LockedFile.Option.BEST_EFFORT, NOFOLLOW_LINKS)
+                .orElseThrow(
+                        () -> new PeerException(
+                                PeerException.Code.STORAGE,
+                                part(target)
+                                        + " is being written by another program; wait for it to finish, or save somewhere else"));
+    }
+
+    /** Reads a record through the channel of its lock, because closing a second channel would release that. */
+    private static ByteBuffer read(FileChannel channel) throws IOException {
+        ByteBuffer all = ByteBuffer.allocate((int) Math.min(channel.size(), RECORD_BYTES_MAX));
+        while (all.hasRemaining() && channel.read(all) >= 0) {
+            // Reads until the buffer is full.
+        }
+        return all.flip();
     }
 
     public static Path part(Path target) {
@@ -119,12 +155,7 @@ public final class WorkingFiles implements Closeable {
 
     /** Returns whether an earlier attempt is continued; otherwise starts a new record. */
     private boolean resume(Listing listing, int pieceBytes) throws IOException {
-        // Closing a second channel to the record would release the lock.
-        ByteBuffer all = ByteBuffer.allocate((int) Math.min(channel.size(), RECORD_BYTES_MAX));
-        while (all.hasRemaining() && channel.read(all) >= 0) {
-            // Reads until the buffer is full.
-        }
-        all.flip();
+        ByteBuffer all = read(channel);
         byte[] shape = listingHash(listing, pieceBytes);
         boolean same = all.limit() >= HEAD_BYTES && all.slice(0, HEAD_BYTES).equals(ByteBuffer.wrap(shape));
         boolean begun = FileTrees.exists(part);
