@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class DuplicateIdentities implements DuplicateReports {
     static final String PROTOCOL = "/starling/instance/1.0.0";
 
-    /** By then, a replaced connection has usually closed, and so has a process that has handed over to its successor. */
-    private static final long DELAY_NS = 30 * SECOND;
+    /** By then, a replaced connection has usually closed, and a process that hands over to its successor has withdrawn. */
+    private static final long DELAY_NS = 11 * SECOND;
 
     private static final long WARNING_INTERVAL_NS = 10 * MINUTE;
     private static final String ADVICE =

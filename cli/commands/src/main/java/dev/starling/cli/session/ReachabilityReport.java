@@ -11,7 +11,6 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Reports each time that other networks gain or lose the means to reach a host, until it withdraws or closes. */
 public final class ReachabilityReport {
@@ -48,7 +47,7 @@ public final class ReachabilityReport {
 
     private void run() {
         try {
-            long refusalsBefore = 0;
+            Refusals refusalsBefore = new Refusals(0, 0);
             while (awaitReachable(refusalsBefore)) {
                 print(log, texts(peer.addresses()));
                 refusalsBefore = refusals();
@@ -62,7 +61,7 @@ public final class ReachabilityReport {
     }
 
     /** Returns false if the host has withdrawn instead. */
-    private boolean awaitReachable(long refusalsBefore) {
+    private boolean awaitReachable(Refusals before) {
         boolean lookup =
                 ProtocolHost.of(peer).bootstrap().stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
         Duration quietUntil = host.world().elapsed().plus(lookup ? REACHABLE_BY_DHT_WITHIN : REACHABLE_WITHIN);
@@ -71,7 +70,7 @@ public final class ReachabilityReport {
             if (reported) {
                 host.world().sleep(CHECK_INTERVAL);
             } else if (host.isReachable() && host.world().elapsed().compareTo(quietUntil) >= 0) {
-                log.note("other networks cannot reach this peer, because " + obstacle(refusals() > refusalsBefore)
+                log.note("other networks cannot reach this peer, because " + obstacle(before)
                         + "; retrying periodically");
                 reported = true;
             }
@@ -79,19 +78,28 @@ public final class ReachabilityReport {
         return host.isReachable();
     }
 
-    private long refusals() {
+    /** The numbers of reservations that were refused because of an allow-list, and because of a limit. */
+    private record Refusals(long denied, long limited) {}
+
+    private Refusals refusals() {
         Map<String, Long> counters = peer.status().counters();
-        return Stream.of(RelayStatus.PERMISSION_DENIED, RelayStatus.RESERVATION_REFUSED)
-                .mapToLong(status -> counters.getOrDefault("host.relay-" + status.code(), 0L))
-                .sum();
+        return new Refusals(
+                counters.getOrDefault("host.relay-" + RelayStatus.PERMISSION_DENIED.code(), 0L),
+                counters.getOrDefault("host.relay-" + RelayStatus.RESERVATION_REFUSED.code(), 0L));
     }
 
-    private String obstacle(boolean refused) {
+    private String obstacle(Refusals before) {
         String nodes = String.join(", ", texts(ProtocolHost.of(peer).bootstrap()));
         if (nodes.isEmpty()) {
             return "it has no bootstrap peer";
         }
-        if (refused) {
+        Refusals now = refusals();
+        if (now.limited() > before.limited()) {
+            return "the relay at " + nodes
+                    + " is full, or has had too many requests from this peer or its network (that passes"
+                    + " within minutes, or its operator can raise the limits)";
+        }
+        if (now.denied() > before.denied()) {
             return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId()
                     + ", or join its fleet)";
         }

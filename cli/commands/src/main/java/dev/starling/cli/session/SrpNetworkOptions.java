@@ -115,7 +115,11 @@ public final class SrpNetworkOptions {
                 ? "No peer known from " + state
                 : String.join(", ", bootstrap.stream().map(UdpAddress::toString).toList());
         return asked + (bootstrap.isEmpty() ? " answered" : ": no answer") + " within " + Durations.text(time)
-                + ". Check that a peer runs there, and that no firewall blocks UDP.";
+                + (bootstrap.stream()
+                                .anyMatch(address -> address.known() != null
+                                        && !address.known().ip().v4())
+                        ? ". Groups need IPv4, so give the peer's IPv4 address."
+                        : ". Check that a peer runs there, and that no firewall blocks UDP.");
     }
 
     /**

@@ -18,7 +18,8 @@ public final class CloneWarnings {
                 .flatMap(id -> nameOf(id, host, contacts).stream())
                 .map(name ->
                         "two live processes have used the identity of " + name + "; on a machine whose disk is a copy,"
-                                + " join with 'starling fleet join --new-identity CODE'")
+                                + " join with 'starling fleet join --new-identity CODE', or move its profile away and run"
+                                + " 'starling init'")
                 .toList();
     }
 

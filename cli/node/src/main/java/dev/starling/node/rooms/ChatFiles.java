@@ -297,6 +297,10 @@ public final class ChatFiles implements AutoCloseable {
         try {
             answer = getting.awaitOffer(settings.timeout);
         } catch (PeerException e) {
+            if (e.code() == PeerException.Code.UNREACHABLE && TextStreams.isUrl(server)) {
+                // A member that has restarted responds, but has no mailbox server until it offers a file again.
+                throw new PeerException(e.code(), "the offer has ended, or its sender has left; ask for it again", e);
+            }
             if (e.code() != PeerException.Code.TIMEOUT) {
                 throw e;
             }

@@ -62,7 +62,10 @@ final class SystemdUnit extends UserService {
     @Override
     void start(ManagerCalls calls) throws IOException {
         calls.run("systemctl", "--user", "daemon-reload");
-        calls.run("systemctl", "--user", "enable", UNIT);
+        // The manager rarely shares the shell's XDG_CONFIG_HOME. Given a path, it links a unit that is outside its
+        // folders.
+        boolean usualFolder = file().startsWith(home().resolve(".config/systemd"));
+        calls.run("systemctl", "--user", "enable", usualFolder ? UNIT : file().toString());
         calls.run("systemctl", "--user", "restart", UNIT);
     }
 

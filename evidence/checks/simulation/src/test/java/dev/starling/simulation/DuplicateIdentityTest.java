@@ -11,6 +11,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -51,7 +52,7 @@ class DuplicateIdentityTest {
     }
 
     private void assertAllThreeWarnOnce() {
-        world.run(ofMinutes(1));
+        world.run(Duration.ofSeconds(13));
         assertThat(lines)
                 .allMatch(line -> line.contains(key.peerId().toString()))
                 .map(line -> line.split(":", 2)[0])

@@ -78,7 +78,9 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
                 log,
                 BOOTSTRAP_GRACE_NS,
                 () -> "no bootstrap peer for groups responds at " + bootstrap
-                        + ": check that one is running and that this network allows UDP to its port",
+                        + (bootstrap.stream().noneMatch(at -> at.ip().v4())
+                                ? ": groups need IPv4, so give the peer's IPv4 address"
+                                : ": check that one is running and that this network allows UDP to its port"),
                 () -> "the network for groups is reachable again");
     }
 
@@ -135,7 +137,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         }
         if (srp.linkCount() > 0) {
             return "no other member was found; check that the others are running, and use the same name, secret and"
-                    + " bootstrap peer";
+                    + " bootstrap peer, but each its own identity";
         }
         return bootstrap.isEmpty()
                 ? "this peer has no bootstrap peer for groups; add one as HOST:PORT, because a libp2p address does not serve groups"

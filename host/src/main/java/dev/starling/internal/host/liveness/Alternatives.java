@@ -51,7 +51,9 @@ final class Alternatives {
                     case STALLED -> " delivered small packets but no data; the network may drop large UDP packets";
                     case SLOW ->
                         " was slower in a trial"
-                                + (before == Medium.QUIC ? "; the network may throttle or drop UDP" : "");
+                                + (before == Medium.QUIC
+                                        ? "; the network may throttle or drop UDP, or a machine may be overloaded"
+                                        : "");
                 };
     }
 }

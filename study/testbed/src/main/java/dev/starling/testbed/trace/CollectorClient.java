@@ -10,6 +10,9 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +27,7 @@ final class CollectorClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
     private static final int TRIES = 5;
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
     private static final long FIRST_MS = 500;
     private static final long LONGEST_MS = 60_000;
 
@@ -66,7 +70,10 @@ final class CollectorClient implements AutoCloseable {
             boolean retryable = true;
             String why;
             try {
-                HttpResponse<byte[]> answer = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
+                HttpResponse<byte[]> answer = client.send(
+                        request,
+                        HttpResponse.BodyHandlers.limiting(
+                                HttpResponse.BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX));
                 boolean accepted = answer.statusCode() < 300;
                 if (accepted && !isWebPage(answer)) {
                     return answer.body();
@@ -74,12 +81,10 @@ final class CollectorClient implements AutoCloseable {
                 why = name + " answered "
                         + (accepted ? "with a web page, so it is not a collector" : answer.statusCode());
                 retryable = RETRYABLE.contains(answer.statusCode());
-                askedMs = 1000
-                        * answer.headers()
-                                .firstValue("Retry-After")
-                                .filter(value -> value.matches("\\d{1,6}"))
-                                .map(Long::parseLong)
-                                .orElse(0L);
+                askedMs = answer.headers()
+                        .firstValue("Retry-After")
+                        .map(value -> retryAfterMs(value, Instant.now()))
+                        .orElse(0L);
             } catch (ConnectException e) {
                 why = "cannot connect to " + name;
             } catch (HttpTimeoutException e) {
@@ -99,6 +104,21 @@ final class CollectorClient implements AutoCloseable {
                 throw new IOException(why);
             }
             waitMs *= 2;
+        }
+    }
+
+    /** Parses a number of seconds or a date (RFC 9110 §10.2.3). An invalid value asks for no delay. */
+    static long retryAfterMs(String value, Instant now) {
+        if (value.matches("\\d{1,12}")) {
+            return 1000 * Long.parseLong(value);
+        }
+        try {
+            return Math.max(
+                    0,
+                    Duration.between(now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from))
+                            .toMillis());
+        } catch (DateTimeParseException invalid) {
+            return 0;
         }
     }
 

@@ -84,6 +84,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     /** The queued maintenance queries, which run one at a time. */
     private final Deque<Runnable> maintenanceQueue = new ArrayDeque<>();
 
+    private final Runnable selfLookup = this::lookUpSelf;
+
     /**
      * The peers that were evicted while the table was nearly empty. The cause may have been an outage of our own
      * network.
@@ -452,14 +454,20 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         long sinceNs = nowNs - config.refreshNs();
         joinedNs = Math.min(joinedNs, nowNs);
         probe(table.notSeenSince(sinceNs));
-        if (maintenanceQueue.isEmpty()) {
-            maintenanceQueue.add(() -> lookUp(self.bytes(), closest -> table.onSelfLookup(closest, env().nowNs())));
-            if (joinedNs <= sinceNs) {
-                maintenanceQueue.add(() -> table.takeStaleBuckets(sinceNs, nowNs).stream()
-                        .limit(REFRESHED_BUCKETS_MAX)
-                        .forEach(bucket -> maintenanceQueue.add(() -> refreshBucket(bucket))));
-            }
+        if (maintenanceQueue.isEmpty() && joinedNs <= sinceNs) {
+            maintenanceQueue.add(() -> table.takeStaleBuckets(sinceNs, nowNs).stream()
+                    .limit(REFRESHED_BUCKETS_MAX)
+                    .forEach(bucket -> maintenanceQueue.add(() -> refreshBucket(bucket))));
         }
+        // Servers soon forget the addresses of a client, so this must not wait behind many records that are
+        // republished.
+        if (!maintenanceQueue.contains(selfLookup)) {
+            maintenanceQueue.addFirst(selfLookup);
+        }
+    }
+
+    private void lookUpSelf() {
+        lookUp(self.bytes(), closest -> table.onSelfLookup(closest, env().nowNs()));
     }
 
     /**
