@@ -102,6 +102,7 @@ part system
 step nat-matrix 80 1200 evidence/system/nat/run
 step fuzzer 120 1200 evidence/checks/fuzz/run 4
 step office 70 600 evidence/system/tunnels/office
+step lan 60 600 evidence/system/tunnels/lan
 step album 130 900 evidence/system/album/run
 step ipv6 100 600 evidence/system/ipv6/run
 step quic-paths 100 600 evidence/system/quic/run

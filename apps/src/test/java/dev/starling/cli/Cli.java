@@ -8,6 +8,7 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.cli.terminal.OutputKind;
 import dev.starling.core.IpAddress;
 import dev.starling.net.RealWorld;
+import dev.starling.node.network.PublicServices;
 import dev.starling.peer.World;
 import dev.starling.testing.Eventually;
 import java.io.ByteArrayInputStream;
@@ -15,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class Cli {
     private Map<String, String> environment = Map.of();
     private InputStream in = InputStream.nullInputStream();
     private Optional<List<IpAddress>> addresses = Optional.empty();
+    private Optional<PublicServices> publicServices = Optional.of(new PublicServices(true, List.of(), true));
     private boolean terminal;
     private boolean interactive;
     private Optional<World> world = Optional.empty();
@@ -86,6 +89,12 @@ public final class Cli {
     /** Replaces the addresses that a command finds for this machine. */
     public Cli ownAddresses(String... values) {
         addresses = Optional.of(List.of(values).stream().map(IpAddress::parse).toList());
+        return this;
+    }
+
+    /** Replaces the result of testing the public services, which no test contacts. Without one, such a test fails. */
+    public Cli publicServices(Optional<PublicServices> found) {
+        publicServices = found;
         return this;
     }
 
@@ -237,6 +246,12 @@ public final class Cli {
                 failed = toTell;
                 broken = toEnd;
                 return world.orElseGet(() -> withLocalDns(super.open(toTell, toEnd, files)));
+            }
+
+            @Override
+            public PublicServices testPublicServices(
+                    World real, List<String> bootstrap, URI mailbox, Duration timeout) {
+                return publicServices.orElseThrow();
             }
 
             @Override

@@ -31,7 +31,7 @@ class PublicRouterTest {
 
     @Test
     void a_new_profile_gets_the_router_and_is_told_who_sees_the_requests_and_how_to_decline() {
-        assertThat(run("init").err()).contains("Shipyard", "the CIDs that you fetch", "init --no-delegated-router");
+        assertThat(run("init").err()).contains("Its operator", "the CIDs that you fetch", "init --no-delegated-router");
         assertThat(config).content().contains(SETTING);
         assertThat(run("init", "--json").out()).contains("\"delegatedRouters\":[\"https://delegated-ipfs.dev\"]");
         assertThat(run("init", "--no-delegated-router").err()).contains("is no longer used");

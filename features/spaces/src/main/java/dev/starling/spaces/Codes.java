@@ -18,6 +18,9 @@ import java.util.function.Consumer;
 final class Codes {
     private static final String PURPOSE = "starling-space";
 
+    /** The caller's own timeout ends the wait. */
+    private static final Duration MAILBOX_WAIT = Duration.ofDays(365);
+
     private Codes() {}
 
     /** Starts to wait for one guest. Cancelling the result ends the wait. */
@@ -36,7 +39,8 @@ final class Codes {
 
     /** Blocks until the inviter has sent its link. */
     static String redeem(Peer peer, Code code, Duration timeout) {
-        Pending<String> link = start(peer, "", named -> {}, options -> options.code(code));
+        Pending<String> link =
+                start(peer, "", named -> {}, options -> options.code(code).partnerTimeout(MAILBOX_WAIT));
         try {
             return link.await(timeout)
                     .orElseThrow(() -> new PeerException(

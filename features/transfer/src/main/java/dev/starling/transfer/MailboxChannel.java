@@ -6,9 +6,11 @@ import dev.starling.internal.transfer.wormhole.WormholeKeys;
 import dev.starling.internal.transfer.wormhole.WormholeOutput;
 import dev.starling.peer.PeerException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The blocking view of the encrypted messages that the two sides exchange through the mailbox server. */
@@ -21,6 +23,8 @@ final class MailboxChannel {
     /** A field that confirms the transfer, in case the receiver's last message on the data connection was lost. */
     static final String DONE = "done";
 
+    private static final int NOTICES_MAX = 16;
+
     /** The result of a successful key exchange. */
     record Agreed(WormholeKeys keys, Optional<RemoteStarling> partner, Map<?, ?> versions) {}
 
@@ -31,7 +35,7 @@ final class MailboxChannel {
 
     private boolean cancelled;
     private volatile boolean senderMayRestart;
-    private boolean waitingReported;
+    private final Set<String> noticesShown = new HashSet<>();
 
     /**
      * Creates the channel.
@@ -47,7 +51,7 @@ final class MailboxChannel {
     /** Returns a channel for the next session, which does not repeat notices that the user has seen. */
     MailboxChannel withSession(MailboxSession next) {
         MailboxChannel talk = new MailboxChannel(next, options, named);
-        talk.waitingReported = waitingReported;
+        talk.noticesShown.addAll(noticesShown);
         return talk;
     }
 
@@ -67,25 +71,21 @@ final class MailboxChannel {
      * @throws PeerException if it fails
      */
     Agreed agree() {
-        return agree(/* waits= */ true).orElseThrow();
+        return agreeIfPresent().orElseThrow();
     }
 
-    /** Returns empty if {@code waits} is false and the other side is not at this server. */
-    Optional<Agreed> agree(boolean waits) {
+    /** Returns empty if the session does not wait, and the other side is not at this server. */
+    Optional<Agreed> agreeIfPresent() {
         while (true) {
             switch (next()) {
                 case WormholeOutput.Named(Code code) -> named.accept(code);
-                case WormholeOutput.Notice(String text) -> options.notes().accept(text);
+                case WormholeOutput.Notice(String text) -> {
+                    if (noticesShown.size() < NOTICES_MAX && noticesShown.add(text)) {
+                        options.notes().accept(text);
+                    }
+                }
                 case WormholeOutput.NobodyYet nobody -> {
-                    if (!waits) {
-                        return Optional.empty();
-                    }
-                    if (!waitingReported) {
-                        options.notes()
-                                .accept(
-                                        "waiting for the sender; it has not started, has already stopped, or the code's number is mistyped");
-                    }
-                    waitingReported = true;
+                    return Optional.empty();
                 }
                 case WormholeOutput.Agreed(WormholeKeys keys, Map<?, ?> versions) -> {
                     return Optional.of(new Agreed(keys, RemoteStarling.of(versions), versions));

@@ -1,5 +1,7 @@
 package dev.starling.transfer;
 
+import static dev.starling.transfer.TransferServers.TURN;
+
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.protocol.TextStreams;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;
@@ -22,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * failed key exchange does not end the search, because an unrelated client may have the code's number at that server.
  */
 final class MailboxSearch {
-    /** The time for each server before the next is tried. */
-    private static final Duration TURN = Duration.ofSeconds(5);
-
     /** A session in which the key exchange has succeeded. The caller must close it. */
     record Meeting(MailboxSession mailbox, MailboxChannel channel, MailboxChannel.Agreed agreed) {}
 
@@ -46,6 +45,9 @@ final class MailboxSearch {
     }
 
     Meeting run() {
+        if (!options.hasServer()) {
+            options.complete();
+        }
         URI configured = options.server();
         Optional<Duration> timeout = options.serverTimeout();
         if (!options.seeds().isEmpty()) {
@@ -118,7 +120,7 @@ final class MailboxSearch {
                 codeShown = true;
                 named.accept(code);
             });
-            meeting = channel.agree(waits).map(agreed -> new Meeting(mailbox, channel, agreed));
+            meeting = channel.agreeIfPresent().map(agreed -> new Meeting(mailbox, channel, agreed));
             return meeting;
         } finally {
             if (meeting.isEmpty()) {

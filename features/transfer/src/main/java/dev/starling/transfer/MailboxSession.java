@@ -7,6 +7,7 @@ import dev.starling.internal.host.driver.MachineDriver;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.WormholeFailure;
 import dev.starling.internal.transfer.wormhole.WormholeInput;
 import dev.starling.internal.transfer.wormhole.WormholeMachine;
 import dev.starling.internal.transfer.wormhole.WormholeOutput;
@@ -32,11 +33,14 @@ final class MailboxSession implements AutoCloseable {
     private static final long RETRY_DELAY_NS = 2_000_000_000L;
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(40);
+    private static final long NOTICE_DELAY_NS = 3_000_000_000L;
+    private static final String WAITING =
+            "waiting for the other side; it has not started, has already stopped, or the code's number is mistyped";
 
     private final ProtocolHost host;
-    private final List<URI> addresses;
+    private List<URI> addresses = List.of();
     /** The time for the first attempt at each address, if the usual one would leave none for the last address. */
-    private final Optional<Duration> firstTimeout;
+    private Optional<Duration> firstTimeout = Optional.empty();
     /** The index of the address in use. It changes only when a connection fails to open. */
     private int current;
     /** Why each address has failed since the machine last asked for a connection. */
@@ -59,6 +63,11 @@ final class MailboxSession implements AutoCloseable {
     private String lastFailure = "";
 
     private final boolean waits;
+    private final boolean expects;
+    private final LinkLoop.Timer noticeTimer;
+    private final LinkLoop.Timer partnerTimer;
+    private final Optional<Duration> partnerTimeout;
+    private boolean serverReached;
 
     MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan) {
         this(host, options, plan, /* waits= */ true);
@@ -68,10 +77,7 @@ final class MailboxSession implements AutoCloseable {
     MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan, boolean waits) {
         this.host = host;
         this.waits = waits;
-        addresses = options.serverAddresses();
-        firstTimeout = options.serverTimeout()
-                .map(total -> total.dividedBy(addresses.size()))
-                .filter(share -> addresses.size() > 1 && share.compareTo(FIRST_TIMEOUT) < 0);
+        expects = plan.expects();
         machine = new WormholeMachine(plan);
         events = new MessageQueue<>(host);
         ended = host.pending();
@@ -79,14 +85,62 @@ final class MailboxSession implements AutoCloseable {
                 host.eventLoop(), machine, () -> handle(new WormholeInput.Tick()), this::perform);
         retryTimer = host.eventLoop().timer(this::connect);
         deadlineTimer = host.eventLoop().timer(this::onDeadline);
+        noticeTimer = host.eventLoop().timer(() -> events.put(new WormholeOutput.Notice(WAITING)));
+        partnerTimeout = options.partnerTimeout().filter(any -> expects || !plan.again());
+        partnerTimer = host.eventLoop().timer(this::onPartnerMissing);
+        if (options.hasServer()) {
+            begin(options);
+        } else {
+            host.spawn("the search for a mailbox server", () -> findServer(options));
+        }
+    }
+
+    private void findServer(TransferOptions options) {
+        try {
+            options.complete();
+            begin(options);
+        } catch (PeerException none) {
+            host.eventLoop().execute(() -> handle(new WormholeInput.Disconnected(String.valueOf(none.getMessage()))));
+        }
+    }
+
+    private void begin(TransferOptions options) {
         long startNs = host.eventLoop().nowNs();
+        List<URI> servers = options.serverAddresses();
+        Optional<Duration> timeout = options.serverTimeout();
         host.eventLoop().execute(() -> {
-            options.serverTimeout().ifPresent(timeout -> retryFor(timeout, startNs));
+            if (ended.isDone()) {
+                return;
+            }
+            addresses = servers;
+            firstTimeout = timeout.map(total -> total.dividedBy(servers.size()))
+                    .filter(share -> servers.size() > 1 && share.compareTo(FIRST_TIMEOUT) < 0);
+            timeout.ifPresent(total -> retryFor(total, startNs));
             connect();
         });
     }
 
     // ---- on the host's event loop
+
+    /** The server's list cannot tell whether the other side is there: it may be withheld, or name a client that was killed. */
+    private void awaitPartner() {
+        serverReached = true;
+        long nowNs = host.eventLoop().nowNs();
+        noticeTimer.at(expects ? nowNs + NOTICE_DELAY_NS : Env.NEVER);
+        partnerTimeout.ifPresent(timeout -> partnerTimer.at(nowNs + timeout.toNanos()));
+    }
+
+    private void stopAwaitingPartner() {
+        noticeTimer.at(Env.NEVER);
+        partnerTimer.at(Env.NEVER);
+    }
+
+    private void onPartnerMissing() {
+        events.put(new WormholeOutput.Failed(
+                WormholeFailure.DESERTED,
+                "the other side has not used the code within " + Timeouts.text(partnerTimeout.orElseThrow())
+                        + "; check the code and that the other side is still waiting, or create a new code"));
+    }
 
     private void retryFor(Duration timeout, long startNs) {
         failureAtDeadline = "the mailbox server " + MailboxUrl.host(addresses.getLast())
@@ -129,14 +183,15 @@ final class MailboxSession implements AutoCloseable {
             case WormholeOutput.Notice o -> events.put(o);
             case WormholeOutput.Named o -> events.put(o);
             case WormholeOutput.NobodyYet o -> {
-                if (waits) {
-                    events.put(o);
-                } else {
+                if (!waits) {
                     perform(new WormholeOutput.Disconnect());
                     end(o);
                 }
             }
-            case WormholeOutput.Agreed o -> events.put(o);
+            case WormholeOutput.Agreed o -> {
+                stopAwaitingPartner();
+                events.put(o);
+            }
             case WormholeOutput.Heard o -> events.put(o);
             case WormholeOutput.Closed o -> end(o);
             case WormholeOutput.Failed o -> end(o);
@@ -145,6 +200,7 @@ final class MailboxSession implements AutoCloseable {
 
     private void end(WormholeOutput last) {
         stopRetrying();
+        stopAwaitingPartner();
         ended.complete(true);
         events.put(last);
     }
@@ -196,6 +252,9 @@ final class MailboxSession implements AutoCloseable {
                 if (connection == this) {
                     if (input instanceof WormholeInput.Received) {
                         stopRetrying();
+                        if (!serverReached) {
+                            awaitPartner();
+                        }
                     }
                     handle(input);
                 }

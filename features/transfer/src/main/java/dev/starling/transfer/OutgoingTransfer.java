@@ -6,6 +6,7 @@ import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -96,6 +97,9 @@ public final class OutgoingTransfer implements AutoCloseable {
     private void run() {
         Optional<PeerException> failed = Optional.empty();
         try {
+            if (!options.hasServer()) {
+                options.complete();
+            }
             work();
             Omissions.requireNone("the copy", omissions());
         } catch (PeerException why) {
@@ -247,6 +251,12 @@ public final class OutgoingTransfer implements AutoCloseable {
      */
     public Code code() {
         return code.await(MessageQueue.FOREVER).orElseThrow();
+    }
+
+    /** Blocks like {@link #code()}, and returns the mailbox server that the receiver must use. */
+    public URI server() {
+        code();
+        return options.server();
     }
 
     /**

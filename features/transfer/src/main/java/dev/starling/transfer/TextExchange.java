@@ -17,6 +17,9 @@ final class TextExchange {
     private static final int CHARS_MAX = 16_384;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The side that has shown the code is usually waiting already. */
+    private static final Duration INVITER_TIMEOUT = Duration.ofMinutes(5);
+
     private TextExchange() {}
 
     static String run(Peer peer, String text, Consumer<Code> named, TransferOptions options) {
@@ -39,6 +42,9 @@ final class TextExchange {
             Function<UnaryOperator<String>, T> dialogue,
             Consumer<Code> named,
             TransferOptions options) {
+        if (options.code().isPresent() && options.partnerTimeout().isEmpty()) {
+            options.partnerTimeout(INVITER_TIMEOUT);
+        }
         WormholePlan plan = new WormholePlan(
                 options.code(),
                 options.words(),

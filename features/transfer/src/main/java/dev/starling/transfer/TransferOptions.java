@@ -3,12 +3,17 @@ package dev.starling.transfer;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.MessageQueue;
 import dev.starling.internal.transfer.wormhole.WormholePlan;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a transfer. Both sides must use the same mailbox server. An instance is not thread-safe, and must not
@@ -22,24 +27,33 @@ public final class TransferOptions {
 
     private static final URI PUBLIC_SERVER_TLS = URI.create("wss://relay.magic-wormhole.io/v1");
 
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PEER_TIMEOUT_MIN = Duration.ofMinutes(1);
 
-    private URI server = PUBLIC_SERVER;
+    // The threads of a transfer set the next three fields if the user has not.
+    private volatile @Nullable URI server;
+    private volatile Optional<TransitAddress> relay = Optional.empty();
+    private volatile boolean hasRelay;
+    private Supplier<TransferServers> defaults = () -> TransferServers.PUBLIC;
+
     private List<Multiaddr> seeds = List.of();
-    private Optional<TransitAddress> relay = Optional.of(PUBLIC_RELAY);
     private Optional<Code> code = Optional.empty();
     private String from = "";
     private int words = 2;
     private int receivers = 1;
     private boolean listens = true;
     private Optional<Duration> timeout = Optional.empty();
+    private Optional<Duration> partnerTimeout = Optional.empty();
     private Predicate<String> verified = verifier -> true;
     private Consumer<String> notes = note -> {};
 
     /** Creates the default options. */
     public TransferOptions() {}
 
-    /** Sets the mailbox server, as {@code ws://HOST:PORT/v1}. The default is {@link #PUBLIC_SERVER}. */
+    /**
+     * Sets the mailbox server, as {@code ws://HOST:PORT/v1}. If one of the peer's bootstrap peers is a seed, the default is that of the first
+     * seed that responds, and the transfer fails if there is none. Otherwise it is {@link #PUBLIC_SERVER}.
+     */
     public TransferOptions server(URI value) {
         server = value;
         return this;
@@ -56,10 +70,11 @@ public final class TransferOptions {
 
     /**
      * Sets the transit relay, which forwards the encrypted data if there is no direct connection. An empty value
-     * disables it. The default is {@link #PUBLIC_RELAY}.
+     * disables it. The default is that of the seed, as for the {@link #server}, and otherwise {@link #PUBLIC_RELAY}.
      */
     public TransferOptions relay(Optional<TransitAddress> value) {
         relay = value;
+        hasRelay = true;
         return this;
     }
 
@@ -123,7 +138,7 @@ public final class TransferOptions {
     /**
      * Sets the time for reaching the mailbox server. Failed attempts are repeated until then; by default, there is only one.
      * A connection to the other side gets the same time, but at least a minute. The wait for a person to enter the code
-     * is not limited.
+     * is limited by {@link #partnerTimeout}.
      *
      * @throws IllegalArgumentException if the value is not positive
      */
@@ -133,6 +148,60 @@ public final class TransferOptions {
         }
         timeout = Optional.of(value.compareTo(MessageQueue.FOREVER) < 0 ? value : MessageQueue.FOREVER);
         return this;
+    }
+
+    /**
+     * Sets the time that the other side has to use the code, after which the call fails with {@code TIMEOUT}. By default, the side
+     * that enters the code of an {@linkplain Transfers#exchange exchange} waits for five minutes, and all others without a limit.
+     *
+     * @throws IllegalArgumentException if the value is not positive
+     */
+    public TransferOptions partnerTimeout(Duration value) {
+        if (!value.isPositive()) {
+            throw new IllegalArgumentException("the time for the other side must be positive, not " + value);
+        }
+        partnerTimeout = Optional.of(value.compareTo(MessageQueue.FOREVER) < 0 ? value : MessageQueue.FOREVER);
+        return this;
+    }
+
+    Optional<Duration> partnerTimeout() {
+        return partnerTimeout;
+    }
+
+    /** Makes the peer's seeds supply the servers that the user has not set. */
+    void useDefaultsOf(Peer peer) {
+        List<Multiaddr> candidates = TransferServers.candidates(peer);
+        if (candidates.isEmpty()) {
+            complete();
+        } else {
+            defaults = () -> TransferServers.find(
+                    peer, candidates, hasServer() ? TransferServers.TURN : timeout.orElse(SEED_TIMEOUT));
+        }
+    }
+
+    boolean hasServer() {
+        return server != null;
+    }
+
+    /**
+     * Sets the servers that are missing, which may block while a seed is asked.
+     *
+     * @throws PeerException if there is no mailbox server
+     */
+    void complete() {
+        if (hasServer() && hasRelay) {
+            return;
+        }
+        try {
+            TransferServers found = defaults.get();
+            relay(hasRelay ? relay : found.relay());
+            server = hasServer() ? server : found.mailbox();
+        } catch (PeerException e) {
+            if (!hasServer() || e.code() != PeerException.Code.UNREACHABLE) {
+                throw e;
+            }
+            relay(Optional.empty());
+        }
     }
 
     List<Multiaddr> seeds() {
@@ -149,12 +218,12 @@ public final class TransferOptions {
     }
 
     URI server() {
-        return server;
+        return Objects.requireNonNull(server, "the mailbox server has not been chosen");
     }
 
     /** Returns the addresses of the mailbox server, in the order in which they are tried. */
     List<URI> serverAddresses() {
-        return server.equals(PUBLIC_SERVER) ? List.of(PUBLIC_SERVER_TLS, PUBLIC_SERVER) : List.of(server);
+        return server().equals(PUBLIC_SERVER) ? List.of(PUBLIC_SERVER_TLS, PUBLIC_SERVER) : List.of(server());
     }
 
     Optional<TransitAddress> relay() {

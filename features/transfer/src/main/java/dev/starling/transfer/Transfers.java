@@ -94,7 +94,7 @@ public final class Transfers {
     /**
      * Exchanges a short text, such as a ticket, with another Starling that calls this method. One side sets no
      * {@linkplain TransferOptions#code code} and shows the generated one, and the other side sets that code. This method
-     * blocks until both have the other's text, which may take as long as the other user does.
+     * blocks until both have the other's text, or until the {@linkplain TransferOptions#partnerTimeout time for the other side} has passed.
      *
      * @param text at most 16,384 characters
      * @param named called on this thread with the generated code
@@ -122,9 +122,10 @@ public final class Transfers {
         return TextExchange.run(peer, purpose, dialogue, named, set(options));
     }
 
-    private static TransferOptions set(Consumer<? super TransferOptions> options) {
+    private TransferOptions set(Consumer<? super TransferOptions> options) {
         TransferOptions set = new TransferOptions();
         options.accept(set);
+        set.useDefaultsOf(peer);
         return set;
     }
 

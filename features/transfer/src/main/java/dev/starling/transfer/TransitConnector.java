@@ -61,6 +61,7 @@ final class TransitConnector implements AutoCloseable {
     TransitConnector(ProtocolHost host, boolean sender, TransferOptions options) {
         this.host = host;
         this.sender = sender;
+        options.complete();
         relay = options.relay();
         addressPolicy = LoopbackPolicy.forServer(options.server());
         found = new MessageQueue<>(host);

@@ -49,7 +49,7 @@ class PieceReceiverTest {
                             ProtocolHost.of(world.peer(options -> {})),
                             new PieceExchange(null),
                             store,
-                            new TransferOptions())
+                            new TransferOptions().server(TransferOptions.PUBLIC_SERVER))
                     .receive(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
         }
     }

@@ -3,13 +3,18 @@ package dev.starling.cli.frame;
 import dev.starling.cli.terminal.OutputKind;
 import dev.starling.cli.terminal.StandardDescriptor;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.platform.Platform;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.internal.http.address.HostAddresses;
 import dev.starling.internal.sockets.version.BuildVersion;
 import dev.starling.net.RealWorld;
+import dev.starling.node.network.PublicServices;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -89,6 +94,13 @@ public class CommandEnvironment {
     /** Replaces the additional certificates that a running world trusts. */
     public final void trust(World world, @Nullable Path certificates) {
         ((RealWorld) world).trustCertificates(certificates);
+    }
+
+    /** Contacts the public services, and blocks until it is known which of them work. */
+    public PublicServices testPublicServices(World world, List<String> bootstrap, URI mailbox, Duration timeout) {
+        try (LinkDriver http = InternalWorld.of(world).newLinkDriver()) {
+            return PublicServices.test(world, http, bootstrap, mailbox, timeout);
+        }
     }
 
     /** Resolves a host name, preferring IPv4, or returns empty. Blocks without a timeout. */

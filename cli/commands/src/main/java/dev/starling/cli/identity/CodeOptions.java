@@ -6,15 +6,18 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Prompts;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.internal.host.bootstrap.BootstrapFallback;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;
+import dev.starling.node.network.LocalMailbox;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.World;
 import dev.starling.transfer.Code;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
@@ -22,6 +25,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -33,6 +39,9 @@ final class CodeOptions {
 
     private static final Duration MAILBOX_TIMEOUT = Duration.ofSeconds(20);
 
+    /** After this time, the local network is tried. */
+    private static final Duration DEFAULT_SERVER_TIMEOUT = Duration.ofSeconds(10);
+
     /** An exchange that blocks until both sides have finished. */
     interface Exchange<T> {
         T run(Transfers transfers, Consumer<Code> named, Consumer<TransferOptions> options);
@@ -43,8 +52,15 @@ final class CodeOptions {
             paramLabel = "URL",
             order = 10,
             description =
-                    "Server through which the two machines find each other (a magic-wormhole mailbox server), as ws://HOST:PORT/v1. Default: the server that 'starling init' configured, or magic-wormhole's public server.")
+                    "Server through which the two machines find each other (a magic-wormhole mailbox server), as ws://HOST:PORT/v1. Default: that of your seed, or magic-wormhole's public server.")
     private @Nullable String server;
+
+    @OptionTraits({})
+    @Option(
+            names = "--lan",
+            order = 9,
+            description = "Meet in the local network, without any server. Give it on both machines.")
+    private boolean lan;
 
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption(
@@ -102,58 +118,82 @@ final class CodeOptions {
             String alternative,
             Exchange<T> exchange) {
         Optional<URI> mailbox = mailbox(command);
-        Consumer<Code> named = code -> console.result(
-                () -> new CodeEvent(code.text()),
-                () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, enter it after you "
-                        + instruction
-                        + mailbox.map(url -> " --relay-url " + url).orElse(""));
-        List<Multiaddr> seeds =
-                mailbox.map(url -> fallbackSeeds(url, given.isPresent())).orElse(List.of());
+        List<Multiaddr> seeds = lan ? List.of() : seeds(mailbox, given.isPresent());
+        AtomicBoolean begun = new AtomicBoolean();
+        BiConsumer<String, Code> show = (option, code) -> {
+            begun.set(true);
+            console.result(
+                    () -> new CodeEvent(code.text()),
+                    () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, enter it after you "
+                            + instruction + option);
+        };
         try (HostSession session =
                 HostSession.open(command.shell(), console, new HostSettings().as(IdentityUse.NONE), reaching(seeds))) {
             Transfers transfers = Transfers.on(session.peer());
-            return session.await(
-                    "the other side",
-                    () -> exchange.run(
-                            transfers,
-                            given.isPresent() ? _ -> {} : named,
-                            options -> apply(options.fallbackSeeds(seeds), given, mailbox, console)));
+            return session.await("the other side", () -> {
+                if (!lan) {
+                    try {
+                        String option =
+                                mailbox.map(url -> " --relay-url " + url).orElse("");
+                        return exchange.run(transfers, code -> show.accept(option, code), options -> {
+                            apply(options, given, console);
+                            mailbox.ifPresent(url -> options.server(url).fallbackSeeds(seeds));
+                            options.connectTimeout(mailbox.isEmpty() ? DEFAULT_SERVER_TIMEOUT : MAILBOX_TIMEOUT);
+                        });
+                    } catch (PeerException e) {
+                        // A server that the user has named is not replaced.
+                        if (e.code() != PeerException.Code.UNREACHABLE || begun.get() || mailbox.isPresent()) {
+                            throw e;
+                        }
+                        console.note(e.getMessage() + ". Continuing only in the local network, as with --lan");
+                    }
+                }
+                return meetNearby(session.world(), console, given, code -> show.accept(" --lan", code), exchange);
+            });
         } catch (PeerException e) {
             throw new CommandFailed(e.getMessage()
                     + (e.code() == PeerException.Code.UNREACHABLE
                             ? "; name another mailbox server with --relay-url" + alternative
+                                    + (mailbox.isPresent() && !lan
+                                            ? ". In one local network, --lan needs no server"
+                                            : "")
                             : ""));
         }
     }
 
+    private static <T> T meetNearby(
+            World world, Console console, Optional<Code> given, Consumer<Code> named, Exchange<T> exchange) {
+        BiFunction<Transfers, Consumer<TransferOptions>, T> run = (transfers, server) ->
+                exchange.run(transfers, named, server.andThen(options -> apply(options, given, console)));
+        return given.isPresent() ? LocalMailbox.join(world, run) : LocalMailbox.offer(world, run);
+    }
+
     /** The side that prints the code stays with a mailbox server that is not at a seed, because the other side may not know the seeds. */
-    private List<Multiaddr> fallbackSeeds(URI mailbox, boolean hasCode) {
+    private List<Multiaddr> seeds(Optional<URI> mailbox, boolean hasCode) {
         List<Multiaddr> seeds = bootstrap.addresses().stream()
-                .filter(seed -> !seed.has(MultiaddrProtocol.DNSADDR))
+                .filter(seed -> !BootstrapFallback.isPublic(seed))
                 .toList();
-        boolean atSeed =
-                seeds.stream().anyMatch(seed -> SeedSettings.hostOf(seed).equalsIgnoreCase(MailboxUrl.host(mailbox)));
+        boolean atSeed = mailbox.map(MailboxUrl::host)
+                .map(host -> seeds.stream()
+                        .anyMatch(seed -> SeedSettings.hostOf(seed).equalsIgnoreCase(host)))
+                .orElse(true);
         return hasCode || atSeed ? seeds : List.of();
     }
 
     /** Returns the options of a peer that only asks seeds. They are its bootstrap peers, so that the user's proxy applies to them. */
     static Consumer<PeerOptions> reaching(List<Multiaddr> seeds) {
-        return options -> seeds.stream()
-                .filter(seed -> !seed.has(MultiaddrProtocol.DNSADDR))
-                .forEach(seed -> options.outboundOnly(true).bootstrap(seed.toString()));
+        return options -> seeds.forEach(seed -> options.outboundOnly(true).bootstrap(seed.toString()));
     }
 
     void warnIfPublic(CliCommand command, Console console) {
-        if (mailbox(command).isEmpty()) {
+        if (mailbox(command).isEmpty() && !lan) {
             OpenDefault.checkPublicMailbox(command).ifPresent(console::note);
         }
     }
 
-    private static void apply(TransferOptions options, Optional<Code> given, Optional<URI> mailbox, Console console) {
+    private static void apply(TransferOptions options, Optional<Code> given, Console console) {
         given.ifPresent(options::code);
-        mailbox.ifPresent(options::server);
-        options.connectTimeout(MAILBOX_TIMEOUT);
-        options.onStatus(note -> console.note(note.replace("the sender", "the other side")));
+        options.onStatus(console::note);
     }
 
     record CodeEvent(String code) implements JsonEvent {}

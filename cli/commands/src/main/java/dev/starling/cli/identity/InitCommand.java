@@ -23,13 +23,17 @@ import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.internal.store.state.KeyFile;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
+import dev.starling.node.network.PublicServices;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.transfer.TransferOptions;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -37,8 +41,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,12 +56,14 @@ import picocli.CommandLine.TypeConversionException;
         header = "Create this user's lasting identity and configuration file.",
         description = {
             "Afterwards, commands use both without flags. With SEED, they meet other peers at that 'starling seed --all' and"
-                    + " use its other services. Without it, they use the public IPFS network. Running it again keeps the"
+                    + " use its other services. Without it, they use the public IPFS network; init tests that and the public mailbox"
+                    + " server, and exits with 1 if neither works. Running it again keeps the"
                     + " identity and your own settings, and SEED replaces the earlier one. If SEED does not respond, its known"
                     + " settings stay, or its default ports are assumed; the exit code is still 0.",
             "",
             "With --json one line {\"event\":\"initialized\",\"peerId\",\"identity\",\"config\",\"bootstrap\",\"created\","
-                    + "\"verified\",\"delegatedRouters\"}; verified is true if SEED has reported its services."
+                    + "\"verified\",\"delegatedRouters\",\"reached\"}; verified is true if SEED has reported its services,"
+                    + " and reached lists \"network\" and \"mailbox\" if these public services work."
         },
         footer = {
             "  starling init",
@@ -63,6 +71,8 @@ import picocli.CommandLine.TypeConversionException;
             "  starling init seed.example.org backup.example.org"
         })
 public final class InitCommand extends CliCommand {
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PUBLIC_TIMEOUT = Duration.ofSeconds(10);
     private static final String TEMPLATE = """
             # Starling's configuration. 'starling config' shows the values in use and their origins.
             # Keys above the first table apply to all commands. A table such as [chat] sets options of one command.
@@ -95,8 +105,12 @@ public final class InitCommand extends CliCommand {
             order = 10,
             converter = Durations.class,
             description =
-                    "Time to wait for the server SEED to report which services it offers, e.g. 500ms or 30s. Default: 5s.")
-    private Duration timeout = Duration.ofSeconds(5);
+                    "Time to wait for SEED or a public service to respond, e.g. 500ms or 30s. Default: 5s for SEED, and otherwise 10s.")
+    private @Nullable Duration timeout;
+
+    @OptionTraits({})
+    @Option(names = "--no-test", order = 10, description = "Do not contact the public services to test them.")
+    private boolean noTest;
 
     @Option(
             names = "--no-delegated-router",
@@ -141,33 +155,64 @@ public final class InitCommand extends CliCommand {
                 }
             }
             folders.create(file.toAbsolutePath().resolve("..").normalize());
-            config.write(settings.hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
+            save(config);
         }
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
-        boolean created = identity.peerId().equals(fresh.peerId());
-        print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent());
         if (node != null && namedConfigurationFile().isEmpty()) {
             FleetKey.shareSeeds(shell(), console, earlierBootstrap, bootstrap, responsive);
         }
-        if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
-            console.note(
-                    List.of(
-                            "commands will use the public IPFS network to find peers and to start hole punching.",
-                            "Its nodes learn your peer id, your IP addresses, when you are online,"
-                                    + " and whom you look for, but no content.",
-                            "Its relays carry only 2 minutes and 128 KiB, so you need a direct path. 'send' and 'pair' use"
-                                    + " magic-wormhole's public servers.",
-                            "To avoid all this, run 'starling seed --all' on a public machine, and 'starling init HOST' here."));
-        }
         if (settings.values(SharedKey.DELEGATED_ROUTER).contains(Configuration.PUBLIC_ROUTER)) {
-            console.note(List.of(
-                    "'starling ipfs' will also ask " + Configuration.PUBLIC_ROUTER
-                            + " for providers, because much content is known only to indexers.",
-                    "Its operator, Shipyard, learns your IP address and the CIDs that you fetch, and passes the CIDs on to"
-                            + " indexers.",
-                    "To decline, run 'starling init --no-delegated-router'."));
+            PublicNetworkNotes.explainRouter(console);
+        }
+        Optional<PublicServices> services = Optional.empty();
+        if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
+            PublicNetworkNotes.explainNetwork(console);
+            services = noTest ? Optional.empty() : Optional.of(testPublicServices(config, console));
+        }
+        boolean created = identity.peerId().equals(fresh.peerId());
+        print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent(), services);
+        String failure =
+                services.map(found -> PublicNetworkNotes.report(found, console)).orElse("");
+        if (!failure.isEmpty()) {
+            throw new CommandFailed(failure);
         }
         return ExitCode.DONE;
+    }
+
+    /** Tests the public services, and stores further bootstrap nodes if only those work. */
+    private PublicServices testPublicServices(TomlFile config, Console console) {
+        SeedSettings settings = new SeedSettings(config);
+        List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
+        URI mailbox = settings.values(SharedKey.RELAY_URL).stream()
+                .flatMap(url -> MailboxUrl.parse(url).stream())
+                .findFirst()
+                .orElse(TransferOptions.PUBLIC_SERVER);
+        // An entry may also be the name of a contact.
+        List<String> addresses =
+                bootstrap.stream().filter(entry -> entry.startsWith("/")).toList();
+        Duration limit = Objects.requireNonNullElse(timeout, PUBLIC_TIMEOUT);
+        PublicServices found;
+        try (HostSession session = HostSession.open(
+                shell(), console, new HostSettings().as(IdentityUse.NONE), options -> options.outboundOnly(true))) {
+            found = session.await(
+                    "the public network",
+                    () -> shell().worlds().testPublicServices(session.world(), addresses, mailbox, limit));
+        }
+        if (!found.furtherNodes().isEmpty()) {
+            config.set(
+                    SharedKey.BOOTSTRAP.key(),
+                    Stream.concat(
+                                    bootstrap.stream(),
+                                    found.furtherNodes().stream().map(Multiaddr::toString))
+                            .distinct()
+                            .toList());
+            save(config);
+        }
+        return found;
+    }
+
+    private static void save(TomlFile config) {
+        config.write(new SeedSettings(config).hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
     }
 
     /**
@@ -301,8 +346,10 @@ public final class InitCommand extends CliCommand {
                             + " names another host and stays; to use the seed's server, remove that key and run this command again");
         }
         settings.useAddress(node);
-        if (settings.values(SharedKey.RELAY_URL).isEmpty()) {
-            console.note("the seed has no mailbox server, so 'send' and 'pair' use magic-wormhole's public one");
+        if (settings.values(SharedKey.RELAY_URL).isEmpty() && !list) {
+            console.note(
+                    "the seed has no mailbox server for magic-wormhole's programs, so codes work only between Starlings,"
+                            + " and only if it runs 'starling up --relay'; no public server is used");
         } else if (reported.isEmpty() && !list) {
             console.note("the seed's default ports are assumed");
         }
@@ -310,12 +357,13 @@ public final class InitCommand extends CliCommand {
 
     private Optional<ServiceDirectory> ask(Multiaddr node, Console console) {
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
+        Duration limit = Objects.requireNonNullElse(timeout, SEED_TIMEOUT);
         try (HostSession session = HostSession.open(shell(), console, settings, CodeOptions.reaching(List.of(node)))) {
             Optional<ServiceDirectory> services = session.await("the seed", () -> {
-                Connection connection = session.peer().connect(node, timeout);
+                Connection connection = session.peer().connect(node, limit);
                 responsive.add(node);
                 try {
-                    return Optional.of(ServiceDirectory.query(connection, timeout));
+                    return Optional.of(ServiceDirectory.query(connection, limit));
                 } catch (PeerException notAStarlingSeed) {
                     return Optional.empty();
                 }
@@ -341,7 +389,11 @@ public final class InitCommand extends CliCommand {
             Path config,
             SeedSettings settings,
             boolean created,
-            boolean verified) {
+            boolean verified,
+            Optional<PublicServices> services) {
+        List<String> reached = new ArrayList<>();
+        services.filter(PublicServices::bootstrap).ifPresent(_ -> reached.add("network"));
+        services.filter(PublicServices::mailbox).ifPresent(_ -> reached.add("mailbox"));
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
         List<String> routers = settings.values(SharedKey.DELEGATED_ROUTER).stream()
                 .map(UrlText::redact)
@@ -354,7 +406,8 @@ public final class InitCommand extends CliCommand {
                         bootstrap,
                         created,
                         verified,
-                        routers),
+                        routers,
+                        reached),
                 () -> console.paint()
                                 .strong((created ? "created the identity " : "kept the identity ") + identity.peerId())
                         + "\n  private key    " + TerminalText.inline(key.toString())
@@ -374,6 +427,7 @@ public final class InitCommand extends CliCommand {
             List<String> bootstrap,
             boolean created,
             boolean verified,
-            List<String> delegatedRouters)
+            List<String> delegatedRouters,
+            List<String> reached)
             implements JsonEvent {}
 }

@@ -16,6 +16,8 @@ public record ProfileUse(Set<SharedKey> keys, Peers peers) {
     /** The configured bootstrap peers that a command can use. */
     public enum Peers {
         ALL,
+        /** The command has no use for the public IPFS network's bootstrap nodes. */
+        OWN,
         /** The command needs a Starling seed, or must not work with untrusted peers in the IPFS network. */
         SEEDS,
         /** The command reaches a seed by the Stream Relay Protocol. */
@@ -25,7 +27,7 @@ public record ProfileUse(Set<SharedKey> keys, Peers peers) {
     public static final ProfileUse NONE = using();
     public static final ProfileUse HOST = using(BOOTSTRAP, KEY, MDNS, PRIVATE);
     public static final ProfileUse TRANSFER =
-            using(BOOTSTRAP, KEY, RELAY_URL, TRANSIT_HELPER).onlySeeds();
+            new ProfileUse(Set.of(BOOTSTRAP, KEY, RELAY_URL, TRANSIT_HELPER), Peers.OWN);
     public static final ProfileUse GROUP = new ProfileUse(Set.of(BOOTSTRAP, KEY), Peers.SEEDS_OVER_UDP);
 
     public static ProfileUse using(SharedKey... keys) {
@@ -53,7 +55,7 @@ public record ProfileUse(Set<SharedKey> keys, Peers peers) {
         }
         boolean udp = peers == Peers.SEEDS_OVER_UDP;
         return setting.withValues(setting.values().stream()
-                .filter(address -> !address.startsWith("/dnsaddr/"))
+                .filter(address -> !address.startsWith(peers == Peers.OWN ? Configuration.PUBLIC_NETWORK : "/dnsaddr/"))
                 .map(address -> udp ? asHostAndPort(address) : address)
                 .filter(address -> !udp || !address.startsWith("/"))
                 .toList());

@@ -3,6 +3,7 @@ package dev.starling.cli.transfer;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.netcheck.AddressScope;
+import dev.starling.internal.host.protocol.TextStreams;
 import dev.starling.transfer.Code;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.TransitAddress;
@@ -19,6 +20,11 @@ import java.util.Optional;
  * @param relay the transit relay, or empty if it is disabled
  */
 record ReceiverCommands(Optional<URI> server, Optional<TransitAddress> relay, List<Multiaddr> bootstrap) {
+    /** Returns whether the mailbox server is reached only through a bootstrap peer. */
+    boolean needsStarling() {
+        return server.filter(TextStreams::isUrl).isPresent();
+    }
+
     /** Returns the command for Starling. */
     String starling(Code code) {
         StringBuilder command = new StringBuilder("starling get ").append(sharedOptions());
@@ -26,7 +32,7 @@ record ReceiverCommands(Optional<URI> server, Optional<TransitAddress> relay, Li
             command.append(option("--transit-helper", "none"));
         }
         bootstrap.stream()
-                .filter(address -> isReachable(AddressScope.of(address)))
+                .filter(address -> needsStarling() || isReachable(AddressScope.of(address)))
                 .forEach(address -> command.append(option("--bootstrap", address.toString())));
         return command.append(code).toString();
     }
@@ -37,7 +43,9 @@ record ReceiverCommands(Optional<URI> server, Optional<TransitAddress> relay, Li
     }
 
     private String sharedOptions() {
-        return server.map(url -> option("--relay-url", url.toString())).orElse("")
+        return server.filter(url -> !needsStarling())
+                        .map(url -> option("--relay-url", url.toString()))
+                        .orElse("")
                 + relay.filter(place -> !place.equals(TransferOptions.PUBLIC_RELAY))
                         .filter(place -> isReachable(AddressScope.ofHost(place.host())))
                         .map(place -> option("--transit-helper", hint(place)))

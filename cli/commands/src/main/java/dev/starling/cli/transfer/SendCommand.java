@@ -329,8 +329,9 @@ public final class SendCommand extends CliCommand {
         }
         Code made = session.await("the code", sending::code);
         console.result(() -> new CodeEvent(made.text()), () -> "code: " + TerminalText.inline(made.text()));
-        ReceiverCommands commands = place.receiverCommands(this);
-        console.note("the receiver runs  " + commands.starling(made) + "  or  " + commands.wormhole(made));
+        ReceiverCommands commands = place.receiverCommands(this, sending.server());
+        console.note("the receiver runs  " + commands.starling(made)
+                + (commands.needsStarling() ? "" : "  or  " + commands.wormhole(made)));
         if (receivers > 1) {
             console.note(
                     "receivers that use magic-wormhole must start a few seconds apart, because it does not wait for its turn");

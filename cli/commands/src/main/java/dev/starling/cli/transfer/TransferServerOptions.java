@@ -40,7 +40,7 @@ final class TransferServerOptions {
             order = 10,
             description = "Server through which sender and receiver find each other (a magic-wormhole mailbox server),"
                     + " as ws://HOST:PORT/v1; both must use the same one. Default: the environment variable "
-                    + SERVER_VARIABLE + ", or magic-wormhole's public server.")
+                    + SERVER_VARIABLE + ", the server of your seed, or magic-wormhole's public server.")
     private @Nullable String server;
 
     @Option(
@@ -49,13 +49,13 @@ final class TransferServerOptions {
             order = 11,
             description =
                     "Relay that carries the data if no direct connection is possible, or \"none\". Default: the environment variable "
-                            + RELAY_VARIABLE + ", or magic-wormhole's public relay.")
+                            + RELAY_VARIABLE + ", the relay of your seed, or magic-wormhole's public relay.")
     private @Nullable String relay;
 
     @Mixin
     private final BootstrapOption bootstrap = new BootstrapOption(
             12,
-            "Address of a libp2p relay that helps the two sides to connect through NATs, such as a server that runs 'starling seed --relay'; may be repeated.");
+            "Address of a libp2p relay that helps the two sides to connect through NATs; may be repeated. A server that runs 'starling seed --all' also replaces the public servers.");
 
     @Option(
             names = "--no-listen",
@@ -84,8 +84,12 @@ final class TransferServerOptions {
     }
 
     /** Returns the commands with which a receiver uses the same servers. */
-    ReceiverCommands receiverCommands(CliCommand command) {
-        return new ReceiverCommands(mailboxServer(command), transitRelay(command), bootstrap.addresses());
+    ReceiverCommands receiverCommands(CliCommand command, URI used) {
+        return new ReceiverCommands(
+                mailboxServer(command)
+                        .or(() -> Optional.of(used).filter(url -> !url.equals(TransferOptions.PUBLIC_SERVER))),
+                transitRelay(command),
+                bootstrap.addresses());
     }
 
     private Optional<URI> mailboxServer(CliCommand command) {
@@ -93,8 +97,12 @@ final class TransferServerOptions {
         return url.isEmpty() ? Optional.empty() : Optional.of(server(url, command));
     }
 
+    private String helper(CliCommand command) {
+        return Texts.pasted(relay == null ? command.shell().variable(RELAY_VARIABLE) : relay);
+    }
+
     private Optional<TransitAddress> transitRelay(CliCommand command) {
-        String helper = Texts.pasted(relay == null ? command.shell().variable(RELAY_VARIABLE) : relay);
+        String helper = helper(command);
         return switch (helper) {
             case "" -> Optional.of(TransferOptions.PUBLIC_RELAY);
             case "none" -> Optional.empty();
@@ -120,13 +128,15 @@ final class TransferServerOptions {
 
     private void set(TransferOptions options, CliCommand command) {
         mailboxServer(command).ifPresent(options::server);
-        options.relay(transitRelay(command));
+        if (!helper(command).isEmpty()) {
+            options.relay(transitRelay(command));
+        }
     }
 
     void apply(TransferOptions options, CliCommand command, HostSettings settings, Console console) {
         Shell shell = command.shell();
         set(options, command);
-        if (url(shell).isEmpty()) {
+        if (url(shell).isEmpty() && bootstrap.addresses().isEmpty()) {
             OpenDefault.checkPublicMailbox(command).ifPresent(console::note);
         }
         // By default, each of the public server's two addresses gets the usual time.

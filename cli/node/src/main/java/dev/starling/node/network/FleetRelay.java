@@ -2,17 +2,22 @@ package dev.starling.node.network;
 
 import dev.starling.config.AllowList;
 import dev.starling.config.CircuitLimit;
+import dev.starling.config.MailboxLimits;
 import dev.starling.config.RelayLimits;
 import dev.starling.config.ServicePolicy;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
+import dev.starling.internal.host.protocol.TextStreams;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.node.fleet.Membership;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
+import dev.starling.transfer.Mailboxes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A circuit relay on a member's own host, at which only the other members get reservations. This class is not thread-safe. */
 public final class FleetRelay {
@@ -26,7 +31,12 @@ public final class FleetRelay {
             .circuitsPerPeer(2 * Membership.MEMBERS_MAX)
             .circuit(CircuitLimit.NONE);
 
+    /** A machine that joins is no member yet, so every peer may use the mailboxes. They are few and small. */
+    private static final MailboxLimits MAILBOXES =
+            MailboxLimits.DEFAULT.mailboxes(64).mailboxBytes(1 << 20).bytes(4 << 20);
+
     private final Peer peer;
+    private @Nullable Mailboxes mailboxes;
     private RelayService relay = new RelayService(LIMITS);
     private List<Subscription> running = List.of();
     private List<PeerId> allowed = List.of();
@@ -43,7 +53,9 @@ public final class FleetRelay {
         } else if (running.isEmpty()) {
             relay = new RelayService(LIMITS);
             allow(members);
+            mailboxes = mailboxes == null ? Mailboxes.on(peer, MAILBOXES, "") : mailboxes;
             running = List.of(
+                    TextStreams.serve(ProtocolHost.of(peer), MailboxUrl.STREAM_PROTOCOL, mailboxes),
                     ProtocolHost.of(peer).add(relay),
                     ServiceDirectory.serve(peer, _ -> new ServiceDirectory(0, 0, 0, "", "")));
         } else if (!members.equals(allowed)) {

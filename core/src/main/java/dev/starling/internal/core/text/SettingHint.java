@@ -12,6 +12,7 @@ public enum SettingHint {
     MAILBOXES("MailboxLimits.mailboxes", "--mailbox-max-mailboxes"),
     MAILBOX_CONNECTIONS("Mailboxes.configure", "--mailbox-max-connections"),
     MAILBOX_STORAGE("MailboxLimits.bytes", "--mailbox-max-storage"),
+    MAILBOX_SERVER("TransferOptions.server", "--relay-url"),
     MAP_PORTS("PeerOptions.mapPorts", "--map-ports"),
     MDNS("PeerOptions.mdns", "--mdns"),
     ORIGINS("Settings.origins", "--origin"),

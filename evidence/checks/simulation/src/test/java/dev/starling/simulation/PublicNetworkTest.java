@@ -396,8 +396,8 @@ class PublicNetworkTest {
         assertThatThrownBy(() -> client.connect(world.newIdentity().peerId(), ofSeconds(5)))
                 .hasMessageContainingAll(
                         "_dnsaddr.bootstrap.libp2p.io: there is no such name",
-                        "DNS settings",
-                        "known by their IP addresses");
+                        "starling init HOST",
+                        "the other known peers");
         assertThat(dialed).contains("/ip4/104.131.131.82/tcp/4001");
     }
 

@@ -24,18 +24,26 @@ public final class BootstrapFallback {
     public static final Multiaddr PUBLIC_NETWORK = Multiaddr.parse("/dnsaddr/bootstrap.libp2p.io");
 
     private static final String PUBLIC_NODE_ID = "/p2p/QmaCpDMGvV2BGHeYERUEnRQAwe3N8SzbUtfsmvsqQLuvuJ";
-    /** The one bootstrap node that Kubo lists by its IP address (boxo, {@code autoconf.FallbackBootstrapPeers}). */
-    private static final List<Multiaddr> PUBLIC_NODE = List.of(
+    /** The bootstrap nodes that Kubo lists beside {@link #PUBLIC_NETWORK} (boxo, {@code autoconf.FallbackBootstrapPeers}). */
+    private static final List<Multiaddr> PUBLIC_NODES = List.of(
             Multiaddr.parse("/ip4/104.131.131.82/udp/4001/quic-v1" + PUBLIC_NODE_ID),
-            Multiaddr.parse("/ip4/104.131.131.82/tcp/4001" + PUBLIC_NODE_ID));
+            Multiaddr.parse("/ip4/104.131.131.82/tcp/4001" + PUBLIC_NODE_ID),
+            Multiaddr.parse(
+                    "/dnsaddr/va1.bootstrap.libp2p.io/p2p/12D3KooWKnDdG3iXw9eTFijk3EWSunZcFi54Zka4wmtqtt6rPxc8"));
 
     private static final int REMEMBERED_MAX = 8;
 
     private BootstrapFallback() {}
 
+    /** Returns whether an address is that of the public IPFS network's list, or of one of its bootstrap nodes. */
+    public static boolean isPublic(Multiaddr address) {
+        return address.components().getFirst().text().matches("(?i)(.+\\.)?bootstrap\\.libp2p\\.io")
+                || PUBLIC_NODES.contains(address);
+    }
+
     /** Returns the addresses that stand in for a bootstrap list without any earlier contact. */
     public static List<Multiaddr> builtIn(List<Multiaddr> configured) {
-        return configured.contains(PUBLIC_NETWORK) ? PUBLIC_NODE : List.of();
+        return configured.contains(PUBLIC_NETWORK) ? PUBLIC_NODES : List.of();
     }
 
     /**

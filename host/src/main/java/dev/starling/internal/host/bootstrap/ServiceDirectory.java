@@ -21,7 +21,7 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
     /** What {@code seed --all} runs, for a seed that cannot be asked. */
     public static final ServiceDirectory ASSUMED = new ServiceDirectory(4000, 4001, 3478, "", "");
 
-    static final String PROTOCOL = "/starling/services/1.0.0";
+    public static final String PROTOCOL = "/starling/services/1.0.0";
     private static final int BYTES_MAX = 4096;
     private static final int PORT_MAX = 65_535;
 

@@ -56,6 +56,9 @@ final class BootstrapDialer {
     private static final int ANSWERED_MAX = 1024;
     private static final String RETRYING = "; retrying periodically";
     private static final String DNS_REMEDY = "check the name and this machine's DNS settings";
+    private static final String PUBLIC_REMEDY =
+            "if this machine is online, the public IPFS network's bootstrap nodes may be gone;"
+                    + " run 'starling seed --all' on a public machine, and use it with 'starling init HOST' or as the bootstrap peer";
 
     private volatile List<Multiaddr> addresses;
     private final List<Multiaddr> remembered;
@@ -286,7 +289,7 @@ final class BootstrapDialer {
             cause = (dial == null ? "" : dial + "; a name has no address") + unresolved(dns);
         }
         return Optional.of("no bootstrap peer is connected" + cause
-                + (fallbackFailed ? "; the peers that are known by their IP addresses cannot be reached either" : ""));
+                + (fallbackFailed ? "; the other known peers cannot be reached either" : ""));
     }
 
     /** Describes each bootstrap peer that cannot be reached. Any thread may call this. */
@@ -298,7 +301,13 @@ final class BootstrapDialer {
         String needed = addresses.stream().allMatch(address -> address.has(MultiaddrProtocol.QUIC_V1))
                 ? "UDP to its port, or add its TCP address"
                 : "outbound connections to its port; some allow only ports 80 and 443";
-        return " (" + reason + "): check that one is running and that this network allows " + needed;
+        return withRemedy(reason, "check that one is running and that this network allows " + needed);
+    }
+
+    /** The user can do nothing about the public network's nodes and names. */
+    private String withRemedy(String reason, String remedy) {
+        return " (" + reason + "): "
+                + (addresses.stream().allMatch(BootstrapFallback::isPublic) ? PUBLIC_REMEDY : remedy);
     }
 
     /** Schedules or cancels the next round after the number of connections has changed. */
@@ -414,8 +423,8 @@ final class BootstrapDialer {
         return namesByAddress.getOrDefault(dialed, dialed);
     }
 
-    private static String unresolved(String reason) {
-        return " (" + reason + "): " + DNS_REMEDY;
+    private String unresolved(String reason) {
+        return withRemedy(reason, DNS_REMEDY);
     }
 
     private void dial(List<Multiaddr> found, boolean configured) {

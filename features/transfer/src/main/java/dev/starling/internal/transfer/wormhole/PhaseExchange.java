@@ -52,7 +52,11 @@ final class PhaseExchange {
     private final Set<String> seen = new HashSet<>();
     private long nextIncomingPhase;
 
-    PhaseExchange(Code code, String side, Map<String, @Nullable Object> versions, Env<?> env) {
+    private boolean deferring;
+
+    /** @param defers whether the SPAKE2 message waits for the other side's first message */
+    PhaseExchange(Code code, String side, Map<String, @Nullable Object> versions, boolean defers, Env<?> env) {
+        deferring = defers;
         this.side = side;
         this.versions = versions;
         byte[] random = new byte[Spake2.RANDOM_BYTES];
@@ -66,11 +70,19 @@ final class PhaseExchange {
 
     /** Queues the SPAKE2 message. It is called again for a new mailbox. */
     void queuePake() {
+        if (deferring) {
+            return;
+        }
         unconfirmed.put(
                 PAKE,
                 Bytes.utf8(JsonValues.write(
                                 Map.of("pake_v1", Bytes.wrap(pake.message()).hex())))
                         .hex());
+    }
+
+    /** Returns whether this side has sent nothing, because it waits for the other side's first message. */
+    boolean isDeferring() {
+        return deferring;
     }
 
     boolean isAgreed() {
@@ -142,6 +154,10 @@ final class PhaseExchange {
         }
         if (seen.size() > PHASES_MAX) {
             return Optional.of(WormholeFailure.NONSENSE);
+        }
+        if (deferring) {
+            deferring = false;
+            queuePake();
         }
         outOfOrder.put(phase, body);
         if (keys == null) {

@@ -231,6 +231,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             case "message" -> message(message, env);
             case "pong" -> {
                 if (exchange != null && !closing) {
+                    crowdedSinceNs = Env.NEVER;
                     exchange.replayed();
                     flush(env);
                 }
@@ -393,7 +394,9 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         }
         PhaseExchange present = exchange;
         if (present == null) {
-            PhaseExchange made = new PhaseExchange(code.orElseThrow(), side, plan.versions(), env);
+            // If this sender were killed, its successor with the same code would take the message for a receiver's.
+            boolean defers = plan.code().isPresent() && !plan.expects();
+            PhaseExchange made = new PhaseExchange(code.orElseThrow(), side, plan.versions(), defers, env);
             early.forEach(queued -> made.send(queued, env));
             early.clear();
             exchange = made;
@@ -412,8 +415,9 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             confirmedByNs = released && !present.isAgreed() ? env.nowNs() + CONFIRMED_NS_MAX : Env.NEVER;
             present.onReconnect();
             flush(env);
-            if (present.isInDoubt() && !closing) {
-                // The server answers in order, so the pong marks the end of the messages that it has stored.
+            boolean wasCrowded = present.isDeferring() && crowdedSinceNs != Env.NEVER;
+            if ((present.isInDoubt() || wasCrowded) && !closing) {
+                // The server answers in order, so the pong follows a refusal and all messages that it has stored.
                 request("ping", Map.of("ping", 0L), env);
             }
         }
