@@ -495,7 +495,8 @@ public final class Document {
 
     private static List<byte[]> parts(Transaction completed, byte @Nullable [] undivided) {
         if (completed.addedWeight() <= UNDIVIDED_WEIGHT_MAX) {
-            return List.of(undivided != null ? undivided : update(completed, StructWriter.format1()));
+            // The provider keeps the array, and a listener may change its own.
+            return List.of(undivided != null ? undivided.clone() : update(completed, StructWriter.format1()));
         }
         List<byte[]> parts = new UpdateParts(completed).rest(PART_BYTES);
         if (!completed.deleted().isEmpty()) {

@@ -188,9 +188,8 @@ final class DocumentStore {
     private void append(List<byte[]> parts, boolean joinable) {
         changed = true;
         version.incrementAndGet();
-        // Other listeners get the same array as an undivided update.
         List<Bytes> entries = parts.size() == 1
-                ? List.of(Bytes.of(parts.getFirst()))
+                ? List.of(Bytes.wrap(parts.getFirst()))
                 : parts.stream().map(Bytes::wrap).toList();
         long size = storedSize(entries);
         behind |= !incomplete && !hasRoomInQueue(size);

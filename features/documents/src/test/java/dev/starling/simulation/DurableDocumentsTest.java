@@ -175,6 +175,27 @@ class DurableDocumentsTest {
     }
 
     @Test
+    void edits_behind_a_waiting_snapshot_are_not_joined_with_its_entries() {
+        Document other = new Document(1);
+        other.array("notes").push("first");
+        byte[] first = other.encodeState();
+        other.array("notes").push("second");
+        OpenDocument notes = open(start());
+        notes.edit(document -> document.apply(other.encodeDiff(CRDT.stateVector(first))));
+        for (int i = 0; i < 2_000; i++) {
+            String value = i + "x".repeat(i % 200);
+            notes.edit(document -> document.map("map").set("key", value));
+        }
+        assertThat(onHost(() -> notes.awaitStored(TIMEOUT))).isTrue();
+
+        OpenDocument reopened = open(start());
+        reopened.edit(document -> document.apply(first));
+        assertThat(count(reopened)).isEqualTo(2);
+        assertThat(reopened.<Object>withLock(document -> document.map("map").get("key")))
+                .isEqualTo(1_999 + "x".repeat(199));
+    }
+
+    @Test
     void a_drain_without_a_neighbour_reports_no_edit_that_is_stored() {
         Peer peer = start();
         addNotes(open(peer), 3);
@@ -311,6 +332,18 @@ class DurableDocumentsTest {
         world.run(ofHours(1));
         assertThat(onHost(() -> files("doc-"))).isEmpty();
         assertThat(count(open(start()))).isZero();
+    }
+
+    @Test
+    void a_listener_that_overwrites_its_update_damages_none_that_waits() {
+        OpenDocument notes = open(start());
+        notes.edit(document -> document.onUpdate((update, origin) -> Arrays.fill(update, (byte) -1)));
+        for (int i = 0; i < 2_000; i++) {
+            notes.edit(document -> document.array("notes").push("note"));
+        }
+        assertThat(onHost(() -> notes.awaitStored(TIMEOUT))).isTrue();
+
+        assertThat(count(open(start()))).isEqualTo(2_000);
     }
 
     @Test

@@ -139,6 +139,20 @@ class MembersTest {
     }
 
     @Test
+    void a_name_from_a_guest_that_is_already_known_to_be_void_is_void_too() {
+        Device mal = ann.admit("mal", ADMINISTRATOR);
+        Device.settle(ann, mal);
+        ann.remove(mal);
+        Device guest = mal.admit("guest", ADMINISTRATOR);
+        ann.takeActsOf(guest);
+
+        guest.administration.name(Optional.empty(), "taken over");
+        ann.takeActsOf(guest);
+
+        assertThat(ann.replica.roster().isVoid(ann.lastAct(Body.Name.class))).isTrue();
+    }
+
+    @Test
     void the_earlier_guests_of_a_removed_administrator_stay() {
         Device mal = ann.admit("mal", ADMINISTRATOR);
         Device bob = mal.admit("bob", WRITER);

@@ -11,6 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What a browser's connection holds and writes, without a network. */
@@ -18,6 +22,10 @@ class WebSocketConnectionTest {
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
     private WebSocketConnection reading(byte[] input) {
+        return reading(input, written);
+    }
+
+    private static WebSocketConnection reading(byte[] input, OutputStream output) {
         Socket socket = new Socket() {
             @Override
             public InputStream getInputStream() {
@@ -26,7 +34,7 @@ class WebSocketConnectionTest {
 
             @Override
             public OutputStream getOutputStream() {
-                return written;
+                return output;
             }
 
             @Override
@@ -60,6 +68,30 @@ class WebSocketConnectionTest {
                 reading(HexFormat.of().parseHex("898000000000".repeat(9) + "89810000000007"))) {
             connection.read(new AtText(() -> {}), 1000);
             assertThat(frames(connection)).isEqualTo("8a0107" + "880203e8");
+        }
+    }
+
+    @Test
+    void a_ping_that_arrives_during_the_last_write_is_answered() throws Exception {
+        BlockingQueue<String> writes = new LinkedBlockingQueue<>();
+        Semaphore mayReturn = new Semaphore(0);
+        OutputStream slow = new ByteArrayOutputStream() {
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                writes.add(HexFormat.of().formatHex(bytes, from, from + length));
+                mayReturn.acquireUninterruptibly();
+            }
+        };
+        try (WebSocketConnection connection = reading(HexFormat.of().parseHex("89810000000007"), slow)) {
+            connection.send("x");
+            connection.start();
+            assertThat(writes.poll(10, TimeUnit.SECONDS)).isEqualTo("810178");
+
+            connection.read(new AtText(() -> {}), 60_000);
+            mayReturn.release(3);
+
+            assertThat(writes.poll(10, TimeUnit.SECONDS)).isEqualTo("8a0107");
+            connection.dismiss(1000, "");
         }
     }
 
