@@ -28,6 +28,9 @@ public final class Replay {
 
     private record StartedCommand(String line, CompletableFuture<ControlAnswer> answer) {}
 
+    private static final Duration UNFINISHED_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
     private Replay() {}
 
     /**
@@ -71,6 +74,13 @@ public final class Replay {
                 }
             }
             ScenarioRun.until(world, testbed, recording.lasted());
+            // A recording that was saved during its run has no end, and its last commands have only begun.
+            Duration limit = world.elapsed().plus(UNFINISHED_TIMEOUT);
+            while (recording.lasted().isZero()
+                    && world.elapsed().compareTo(limit) < 0
+                    && !asked.stream().allMatch(each -> each.answer.isDone())) {
+                testbed.idle(POLL_INTERVAL);
+            }
             for (StartedCommand each : asked) {
                 listener.accept(each.line, each.answer.getNow(LiveTestbed.UNANSWERED));
             }

@@ -119,4 +119,23 @@ class ReplayTest {
         lines.add(2, Recording.line(Duration.ofNanos(-1), ControlText.parse("heal")));
         assertThatThrownBy(() -> Recording.parse(lines)).hasMessageContaining("line 3 of the recording is at -1 ns");
     }
+
+    @Test
+    @Tag("large")
+    void the_last_command_of_a_recording_without_an_end_is_completed() {
+        List<String> lines = record(MainJob.Transport.TCP);
+        lines.removeLast();
+        Recording recording = Recording.parse(lines);
+        List<Object> answers = new ArrayList<>();
+        try (World world = ScenarioRun.world(recording.seed(), recording.links())) {
+            Replay.run(
+                    recording,
+                    world,
+                    new ObservationLog(10),
+                    Progress.NONE,
+                    () -> {},
+                    (line, answer) -> answers.add(answer));
+        }
+        assertThat(answers).hasSize(10).doesNotContain(LiveTestbed.UNANSWERED);
+    }
 }
