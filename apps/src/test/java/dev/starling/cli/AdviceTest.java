@@ -17,6 +17,7 @@ import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.net.web.RoomServer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.TransitRelay;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,6 +153,7 @@ class AdviceTest {
                         RelayLimits.class,
                         MailboxLimits.class,
                         Mailboxes.class,
+                        TransferOptions.class,
                         TransitRelay.Settings.class,
                         TurnLimits.class)
                 .flatMap(type ->

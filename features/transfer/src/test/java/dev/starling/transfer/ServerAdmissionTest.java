@@ -360,4 +360,24 @@ class ServerAdmissionTest {
         }
         relay.close();
     }
+
+    @Test
+    void the_waiting_data_of_a_failed_sender_does_not_stall_another_pair() {
+        TransitRelay relay = transit(10, ServicePolicy.OPEN.totalBytesPerSecond(2_000));
+        TransitClient abandoned = new TransitClient(relay, "a");
+        TransitClient failing = new TransitClient(relay, "a");
+        TransitClient receiver = new TransitClient(relay, "b");
+        TransitClient sender = new TransitClient(relay, "b");
+        failing.send(new byte[60_000]);
+        settle();
+        failing.link.loop().execute(failing.link::abort);
+        settle();
+
+        sender.send(new byte[5_000]);
+        world.run(Duration.ofSeconds(7));
+        assertThat(receiver.received).isEqualTo(5_000 + "ok\n".length());
+        relay.close();
+        settle();
+        assertThat(abandoned.closed).isTrue();
+    }
 }

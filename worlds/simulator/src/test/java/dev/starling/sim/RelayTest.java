@@ -20,6 +20,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.testing.accounts.StillUses;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -247,5 +248,29 @@ final class RelayTest {
         assertThat(other.ping(SOON)).isPositive();
         assertThat(budget.usedBytes()).isZero();
         assertThat(relay.status().counters()).containsKey("host.stream-evicted");
+    }
+
+    @Test
+    void all_circuits_of_a_peer_share_its_rate() {
+        Peer relay = relay(FREE.bytesPerSecond(200_000));
+        Peer greedy = atHome(relay);
+        List<Peer> receivers = List.of(atHome(relay), atHome(relay), atHome(relay));
+        List<Integer> arrived = new ArrayList<>();
+        for (Peer receiver : receivers) {
+            untilReachable(receiver);
+            receiver.handle("/sink/1", stream -> arrived.add(stream.readAll(BYTES).length));
+        }
+        Duration before = world.elapsed();
+        for (Peer receiver : receivers) {
+            world.spawn("flood", () -> {
+                Stream flood = greedy.connect(receiver.addresses(), SOON).open("/sink/1");
+                flood.write(new byte[BYTES / 3]);
+                flood.closeWrite();
+            });
+        }
+
+        assertThat(world.runUntil(() -> arrived.size() == 3, Duration.ofMinutes(1)))
+                .isTrue();
+        assertThat(world.elapsed().minus(before)).isGreaterThan(Duration.ofSeconds(13));
     }
 }

@@ -2,6 +2,7 @@ package dev.starling.net.tunnel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.reach.Ticket;
@@ -59,5 +60,21 @@ class UdpForwarderTest {
         grant.complete(true);
         world.run(Duration.ofSeconds(1));
         assertThat(responses).isEmpty();
+    }
+
+    @Test
+    void access_is_requested_again_after_the_connection_of_the_grant_has_closed() {
+        grant.complete(true);
+        world.run(Duration.ofSeconds(1));
+        client.connections().forEach(Connection::close);
+        world.run(Duration.ofSeconds(5));
+        client.connect(server.addresses().getFirst());
+        responses.clear();
+
+        for (int source = 2; source < 5; source++) {
+            local.sendFrom(source, new byte[1]);
+            world.run(Duration.ofSeconds(1));
+        }
+        assertThat(responses).hasSize(3);
     }
 }

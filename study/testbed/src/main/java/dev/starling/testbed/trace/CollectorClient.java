@@ -16,7 +16,9 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
@@ -91,7 +93,8 @@ final class CollectorClient implements AutoCloseable {
                 why = name + " did not answer within " + TIMEOUT.toSeconds() + " s";
             } catch (SSLHandshakeException e) {
                 why = "the TLS handshake with " + name + " failed: " + e.getMessage();
-                retryable = !(e.getCause() instanceof CertificateException);
+                retryable = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .noneMatch(CertificateException.class::isInstance);
             } catch (IOException e) {
                 why = "the connection to " + name + " ended without a valid response";
                 // The collector may have closed an idle connection. A retry without a delay also happens during

@@ -455,4 +455,23 @@ class FilePageTest implements FilePage.Listener {
         assertThat(leave(path, "BBBB").body()).isEqualTo("scan (2).txt");
         assertThat(into.resolve("scan (2).txt")).hasContent("BBBB");
     }
+
+    @Test
+    void a_partial_upload_is_not_continued_by_a_file_with_another_checksum() throws Exception {
+        String path = leaving(enter().getFirst().get("key"), "song.ogg", song.length) + "&checksum=aa";
+        try (Socket socket = new Socket("127.0.0.1", page.port())) {
+            OutputStream out = socket.getOutputStream();
+            out.write(("PUT " + path + "&from=0 HTTP/1.1\r\nHost: nest\r\nContent-Length: " + song.length + "\r\n\r\n")
+                    .getBytes(StandardCharsets.ISO_8859_1));
+            out.write(song, 0, 1_234_567);
+            Eventually.passes(() -> assertThat(has(path)).isEqualTo("1234567"));
+        }
+        page.close();
+        page = FilePage.open(new FilePage.Settings("127.0.0.1", 0, CODE, "nest", into, this), null, "");
+        told.clear();
+        String again = leaving(enter().getFirst().get("key"), "song.ogg", song.length);
+
+        assertThat(has(again + "&checksum=bb")).isEqualTo("0");
+        assertThat(has(again + "&checksum=aa")).isEqualTo("1048576");
+    }
 }

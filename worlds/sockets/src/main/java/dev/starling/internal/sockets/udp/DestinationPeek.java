@@ -31,7 +31,8 @@ final class DestinationPeek {
     private final Endpoint local;
     private final ByteBuffer message =
             ByteBuffer.allocateDirect(CMSG_AT + CMSG_BYTES).order(ByteOrder.nativeOrder());
-    private boolean linked;
+    private long calls;
+    private boolean closed;
     private @Nullable MethodHandle recvmsg;
 
     DestinationPeek(Endpoint local) {
@@ -41,8 +42,8 @@ final class DestinationPeek {
     /** Returns empty if no IPv4 datagram is next, or on other systems. The first call links the C functions. */
     synchronized Optional<IpAddress> next() {
         try {
-            if (!linked) {
-                linked = true;
+            // Finding the descriptor needs a free one, so a failure is retried at growing intervals.
+            if (recvmsg == null && !closed && Long.bitCount(++calls) == 1) {
                 recvmsg = link();
             }
             message.putLong(MSG_CONTROLLEN_AT, CMSG_BYTES).putInt(CMSG_TYPE_AT, 0);
@@ -63,7 +64,7 @@ final class DestinationPeek {
 
     /** Call this before the socket is closed, because the system reuses its descriptor. */
     synchronized void close() {
-        linked = true;
+        closed = true;
         recvmsg = null;
     }
 

@@ -372,4 +372,17 @@ class FileJournalTest {
         open(folder).entries();
         assertThat(warnings).hasSize(1);
     }
+
+    @Test
+    void a_damaged_file_is_still_copied_aside_after_the_state_folder_was_restored() throws IOException {
+        byte[] damaged = encode(List.of(FIRST, SECOND));
+        damaged[damaged.length - 1]++;
+        folder.plant("journal", damaged);
+        FileJournal journal = open(folder);
+        assertThat(journal.entries()).containsExactly(FIRST);
+        journal.renewed();
+        journal.replace(SNAPSHOT);
+        journal.write();
+        assertThat(folder.read("journal.damaged", 1000)).isEqualTo(damaged);
+    }
 }
