@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.bootstrap.BootstrapFallback;
 import dev.starling.node.network.PublicServices;
+import dev.starling.node.profile.RememberedPeersFile;
+import dev.starling.node.profile.UserFolders;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -53,11 +57,13 @@ class InitNetworkTest {
     }
 
     @Test
-    void nodes_from_the_list_of_kubo_are_stored_once() {
-        for (int run = 0; run < 2; run++) {
-            init(Optional.of(new PublicServices(true, List.of(Multiaddr.parse(NODE)), true)), "--json");
-        }
-        assertThat(home.resolve("config.toml")).content().containsOnlyOnce(NODE).contains("bootstrap.libp2p.io");
+    void nodes_from_the_list_of_kubo_are_remembered_but_do_not_become_seeds() {
+        init(Optional.of(new PublicServices(true, List.of(Multiaddr.parse(NODE)), true)), "--json");
+
+        UserFolders folders = UserFolders.required(Map.of("STARLING_HOME", home.toString()));
+        assertThat(new RememberedPeersFile(folders, List.of(BootstrapFallback.PUBLIC_NETWORK)).read())
+                .containsExactly(Multiaddr.parse(NODE));
+        assertThat(home.resolve("config.toml")).content().doesNotContain(NODE);
     }
 
     @Test

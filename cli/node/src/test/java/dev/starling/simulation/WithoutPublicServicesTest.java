@@ -181,14 +181,8 @@ final class WithoutPublicServicesTest {
     void two_machines_in_one_local_network_meet_without_a_server() {
         World home = home();
         Pending<Code> code = world.pending();
-        Pending<String> inviter = inTask(() ->
-                LocalMailbox.offer(home, (transfers, server) -> transfers.exchange("desktop", code::complete, server)));
-        Code shown = code.await(ofMinutes(1)).orElseThrow();
-
-        String heard = LocalMailbox.join(
-                home,
-                (transfers, server) ->
-                        transfers.exchange("laptop", _ -> {}, server.andThen(options -> options.code(shown))));
+        Pending<String> inviter = offer(home, code, "desktop");
+        String heard = join(home, code.await(ofMinutes(1)).orElseThrow());
 
         assertThat(heard).isEqualTo("desktop");
         assertThat(inviter.await(ofSeconds(10))).contains("laptop");
@@ -197,7 +191,7 @@ final class WithoutPublicServicesTest {
     @Test
     void a_machine_that_finds_no_code_in_its_local_network_says_so() {
         World home = home();
-        assertThatThrownBy(() -> LocalMailbox.join(home, (_, _) -> "")).hasMessageContaining("shows a code");
+        assertThatThrownBy(() -> join(home, new Code("1234-a-b"))).hasMessageContaining("shows a code");
     }
 
     private PublicServices testPublicServices(String listOfKubo) {
@@ -225,5 +219,42 @@ final class WithoutPublicServicesTest {
 
         world.dns().txtRecords("_dnsaddr.bootstrap.libp2p.io", "dnsaddr=" + node);
         assertThat(testPublicServices(list)).isEqualTo(new PublicServices(true, List.of(), true));
+    }
+
+    private Pending<String> offer(World home, Pending<Code> code, String text) {
+        return inTask(() -> LocalMailbox.offer(
+                home, code::complete, (transfers, server) -> transfers.exchange(text, _ -> {}, server)));
+    }
+
+    private static String join(World home, Code code) {
+        return LocalMailbox.join(home, code, (transfers, server) -> transfers.exchange("laptop", _ -> {}, server));
+    }
+
+    @Test
+    void several_codes_in_one_local_network_do_not_disturb_each_other() {
+        World home = home();
+        List<Pending<Code>> codes = List.of(world.pending(), world.pending(), world.pending());
+        for (int machine = 0; machine < codes.size(); machine++) {
+            var _ = offer(home, codes.get(machine), "machine " + machine);
+        }
+        world.run(ofMinutes(6));
+
+        for (int machine : List.of(1, 2, 0)) {
+            assertThat(join(home, codes.get(machine).await(ofMinutes(1)).orElseThrow()))
+                    .isEqualTo("machine " + machine);
+        }
+    }
+
+    @Test
+    void peers_with_the_same_seeds_in_another_order_meet() {
+        List<String> seeds =
+                List.of(Seed.start(world).address(), Seed.start(world).address());
+        Peer inviter = world.peer(options -> options.srp(false).bootstrap(seeds));
+        Peer guest = world.peer(options -> options.srp(false).bootstrap(seeds.reversed()));
+        try (OutgoingTransfer sending = Transfers.on(inviter).sendText("hello", _ -> {});
+                IncomingTransfer receiving = Transfers.on(guest).receive(sending.code(), _ -> {})) {
+            assertThat(receiving.awaitOffer(ofSeconds(10))).isEqualTo(new Offered.Text("hello"));
+            sending.await();
+        }
     }
 }

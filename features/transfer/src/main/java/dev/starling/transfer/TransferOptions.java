@@ -30,10 +30,13 @@ public final class TransferOptions {
     private static final Duration SEED_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PEER_TIMEOUT_MIN = Duration.ofMinutes(1);
 
-    // The threads of a transfer set the next three fields if the user has not.
+    // The threads of a transfer set the next four fields if the user has not.
     private volatile @Nullable URI server;
     private volatile Optional<TransitAddress> relay = Optional.empty();
     private volatile boolean hasRelay;
+    private volatile List<URI> foundAddresses = List.of();
+
+    private boolean hasSeed;
     private Supplier<TransferServers> defaults = () -> TransferServers.PUBLIC;
 
     private List<Multiaddr> seeds = List.of();
@@ -174,6 +177,11 @@ public final class TransferOptions {
         if (candidates.isEmpty()) {
             complete();
         } else {
+            hasSeed = true;
+            if (!hasServer() && seeds.isEmpty() && candidates.size() > 1) {
+                // The other side may have found the first seed down.
+                seeds = candidates;
+            }
             defaults = () -> TransferServers.find(
                     peer, candidates, hasServer() ? TransferServers.TURN : timeout.orElse(SEED_TIMEOUT));
         }
@@ -195,7 +203,10 @@ public final class TransferOptions {
         try {
             TransferServers found = defaults.get();
             relay(hasRelay ? relay : found.relay());
-            server = hasServer() ? server : found.mailbox();
+            if (!hasServer()) {
+                foundAddresses = found.mailbox();
+                server = found.mailbox().getFirst();
+            }
         } catch (PeerException e) {
             if (!hasServer() || e.code() != PeerException.Code.UNREACHABLE) {
                 throw e;
@@ -223,7 +234,15 @@ public final class TransferOptions {
 
     /** Returns the addresses of the mailbox server, in the order in which they are tried. */
     List<URI> serverAddresses() {
-        return server().equals(PUBLIC_SERVER) ? List.of(PUBLIC_SERVER_TLS, PUBLIC_SERVER) : List.of(server());
+        if (server().equals(PUBLIC_SERVER)) {
+            return List.of(PUBLIC_SERVER_TLS, PUBLIC_SERVER);
+        }
+        return foundAddresses.indexOf(server()) == 0 ? foundAddresses : List.of(server());
+    }
+
+    /** Returns whether a relay that the other side names may be dialed. */
+    boolean allowsRelay(TransitAddress named) {
+        return !hasSeed || !named.equals(PUBLIC_RELAY) || relay.equals(Optional.of(PUBLIC_RELAY));
     }
 
     Optional<TransitAddress> relay() {

@@ -5,6 +5,7 @@ import dev.starling.internal.core.text.SettingHint;
 import dev.starling.internal.host.bootstrap.BootstrapFallback;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.host.protocol.TextStreams;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -13,25 +14,41 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The servers that a transfer uses unless its options name others. A peer with a seed of its own uses only that seed's, and never the
  * public ones.
+ *
+ * @param mailbox the addresses of one mailbox server, in the order in which they are tried
  */
-record TransferServers(URI mailbox, Optional<TransitAddress> relay) {
+record TransferServers(List<URI> mailbox, Optional<TransitAddress> relay) {
     static final TransferServers PUBLIC =
-            new TransferServers(TransferOptions.PUBLIC_SERVER, Optional.of(TransferOptions.PUBLIC_RELAY));
+            new TransferServers(List.of(TransferOptions.PUBLIC_SERVER), Optional.of(TransferOptions.PUBLIC_RELAY));
 
     /** The time for a seed before the next is tried. */
     static final Duration TURN = Duration.ofSeconds(5);
 
-    /** Returns the bootstrap peers that may be seeds. */
+    /**
+     * Returns the bootstrap peers that may be seeds, in an order on which two peers with the same ones agree. A peer of the public network
+     * has none.
+     */
     static List<Multiaddr> candidates(Peer peer) {
-        return ProtocolHost.of(peer).bootstrap().stream()
-                .filter(address -> !BootstrapFallback.isPublic(address))
-                .toList();
+        List<Multiaddr> all = ProtocolHost.of(peer).bootstrap();
+        if (all.isEmpty()) {
+            // A seed has the same port number for UDP and TCP.
+            all = InternalPeer.of(peer).groupBootstrap().stream()
+                    .map(at -> Multiaddr.of(at, "tcp"))
+                    .toList();
+        }
+        return all.stream().anyMatch(BootstrapFallback::isPublic)
+                ? List.of()
+                : all.stream()
+                        .sorted(Comparator.comparing(
+                                address -> address.withoutPeerId().toString()))
+                        .toList();
     }
 
     /**
@@ -80,13 +97,17 @@ record TransferServers(URI mailbox, Optional<TransitAddress> relay) {
         Optional<TransitAddress> relay = services.transitPort() == 0 || seed.relayed()
                 ? Optional.empty()
                 : Optional.of(new TransitAddress(host, services.transitPort()));
-        // Unlike a stream, a WebSocket finds the server again after a restart with a new peer id.
+        List<URI> addresses = new ArrayList<>();
+        // Unlike a stream, a WebSocket survives a restart with a new peer id. But a firewall may block its port.
         if (services.mailboxPort() != 0 && !seed.relayed()) {
             String authority = (host.contains(":") ? "[" + host + "]" : host) + ":" + services.mailboxPort();
-            return Optional.of(new TransferServers(URI.create("ws://" + authority + "/v1"), relay));
+            addresses.add(URI.create("ws://" + authority + "/v1"));
         }
         if (protocols.contains(MailboxUrl.STREAM_PROTOCOL)) {
-            return Optional.of(new TransferServers(TextStreams.url(seed.remote(), MailboxUrl.STREAM_PROTOCOL), relay));
+            addresses.add(TextStreams.url(seed.remote(), MailboxUrl.STREAM_PROTOCOL));
+        }
+        if (!addresses.isEmpty()) {
+            return Optional.of(new TransferServers(addresses, relay));
         }
         if (hasDirectory) {
             throw new PeerException(PeerException.Code.UNSUPPORTED, "it does not run that service");

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Establishes one TCP connection by magic-wormhole's transit protocol. Both sides listen and dial all hints, then the
@@ -41,6 +42,7 @@ final class TransitConnector implements AutoCloseable {
     private final ProtocolHost host;
     private final boolean sender;
     private final Optional<TransitAddress> relay;
+    private final Predicate<TransitAddress> allowedRelays;
     private final LoopbackPolicy addressPolicy;
     private final MessageQueue<LinkPipe> found;
     /** The random id of this side, which is the same on all relay connections. */
@@ -63,6 +65,7 @@ final class TransitConnector implements AutoCloseable {
         this.sender = sender;
         options.complete();
         relay = options.relay();
+        allowedRelays = options::allowsRelay;
         addressPolicy = LoopbackPolicy.forServer(options.server());
         found = new MessageQueue<>(host);
         keys = host.pending();
@@ -143,6 +146,7 @@ final class TransitConnector implements AutoCloseable {
                     "this attempt to connect was cancelled, because the transfer no longer needs it");
         }
         List<TransitAddress> relays = new ArrayList<>(theirs.relays());
+        relays.removeIf(allowedRelays.negate());
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
         if (relaysAfter.isZero() && relays.isEmpty() && listenings.isEmpty()) {
             throw new PeerException(

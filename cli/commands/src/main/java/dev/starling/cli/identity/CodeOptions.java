@@ -1,5 +1,7 @@
 package dev.starling.cli.identity;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -27,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -133,8 +134,10 @@ final class CodeOptions {
             return session.await("the other side", () -> {
                 if (!lan) {
                     try {
-                        String option =
-                                mailbox.map(url -> " --relay-url " + url).orElse("");
+                        String option = mailbox.map(url -> " --relay-url " + url)
+                                .orElseGet(() -> seeds.stream()
+                                        .map(seed -> " --bootstrap " + seed)
+                                        .collect(joining()));
                         return exchange.run(transfers, code -> show.accept(option, code), options -> {
                             apply(options, given, console);
                             mailbox.ifPresent(url -> options.server(url).fallbackSeeds(seeds));
@@ -163,9 +166,14 @@ final class CodeOptions {
 
     private static <T> T meetNearby(
             World world, Console console, Optional<Code> given, Consumer<Code> named, Exchange<T> exchange) {
-        BiFunction<Transfers, Consumer<TransferOptions>, T> run = (transfers, server) ->
-                exchange.run(transfers, named, server.andThen(options -> apply(options, given, console)));
-        return given.isPresent() ? LocalMailbox.join(world, run) : LocalMailbox.offer(world, run);
+        if (given.isEmpty()) {
+            return LocalMailbox.offer(world, named, (transfers, server) -> exchange.run(transfers, _ -> {}, server));
+        }
+        return LocalMailbox.join(
+                world,
+                given.get(),
+                (transfers, server) ->
+                        exchange.run(transfers, _ -> {}, server.andThen(options -> options.onStatus(console::note))));
     }
 
     /** The side that prints the code stays with a mailbox server that is not at a seed, because the other side may not know the seeds. */
@@ -173,6 +181,10 @@ final class CodeOptions {
         List<Multiaddr> seeds = bootstrap.addresses().stream()
                 .filter(seed -> !BootstrapFallback.isPublic(seed))
                 .toList();
+        // The nodes that a user lists beside the public network's name are no seeds.
+        if (mailbox.isEmpty() && seeds.size() < bootstrap.addresses().size()) {
+            return List.of();
+        }
         boolean atSeed = mailbox.map(MailboxUrl::host)
                 .map(host -> seeds.stream()
                         .anyMatch(seed -> SeedSettings.hostOf(seed).equalsIgnoreCase(host)))

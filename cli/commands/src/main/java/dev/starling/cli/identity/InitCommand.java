@@ -19,6 +19,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.KeyFormat;
+import dev.starling.internal.host.Addresses;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.store.disk.StagedFile;
@@ -27,6 +28,7 @@ import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.node.network.PublicServices;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.ProfileFiles;
+import dev.starling.node.profile.RememberedPeersFile;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Connection;
@@ -44,7 +46,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -155,7 +157,7 @@ public final class InitCommand extends CliCommand {
                 }
             }
             folders.create(file.toAbsolutePath().resolve("..").normalize());
-            save(config);
+            config.write(settings.hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
         }
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
         if (node != null && namedConfigurationFile().isEmpty()) {
@@ -167,7 +169,7 @@ public final class InitCommand extends CliCommand {
         Optional<PublicServices> services = Optional.empty();
         if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
             PublicNetworkNotes.explainNetwork(console);
-            services = noTest ? Optional.empty() : Optional.of(testPublicServices(config, console));
+            services = noTest ? Optional.empty() : Optional.of(testPublicServices(folders, settings, console));
         }
         boolean created = identity.peerId().equals(fresh.peerId());
         print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent(), services);
@@ -179,9 +181,8 @@ public final class InitCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    /** Tests the public services, and stores further bootstrap nodes if only those work. */
-    private PublicServices testPublicServices(TomlFile config, Console console) {
-        SeedSettings settings = new SeedSettings(config);
+    /** Tests the public services, and remembers further bootstrap nodes if only those work. */
+    private PublicServices testPublicServices(UserFolders folders, SeedSettings settings, Console console) {
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
         URI mailbox = settings.values(SharedKey.RELAY_URL).stream()
                 .flatMap(url -> MailboxUrl.parse(url).stream())
@@ -189,8 +190,11 @@ public final class InitCommand extends CliCommand {
                 .orElse(TransferOptions.PUBLIC_SERVER);
         // An entry may also be the name of a contact.
         List<String> addresses =
-                bootstrap.stream().filter(entry -> entry.startsWith("/")).toList();
+                bootstrap.stream().filter(Addresses::isLibp2p).collect(Collectors.toCollection(ArrayList::new));
         Duration limit = Objects.requireNonNullElse(timeout, PUBLIC_TIMEOUT);
+        RememberedPeersFile remembered = new RememberedPeersFile(
+                folders, addresses.stream().map(Addresses::parseLibp2p).toList());
+        remembered.read().forEach(address -> addresses.add(address.toString()));
         PublicServices found;
         try (HostSession session = HostSession.open(
                 shell(), console, new HostSettings().as(IdentityUse.NONE), options -> options.outboundOnly(true))) {
@@ -199,20 +203,10 @@ public final class InitCommand extends CliCommand {
                     () -> shell().worlds().testPublicServices(session.world(), addresses, mailbox, limit));
         }
         if (!found.furtherNodes().isEmpty()) {
-            config.set(
-                    SharedKey.BOOTSTRAP.key(),
-                    Stream.concat(
-                                    bootstrap.stream(),
-                                    found.furtherNodes().stream().map(Multiaddr::toString))
-                            .distinct()
-                            .toList());
-            save(config);
+            // As remembered peers, they serve only the commands that join the public network.
+            remembered.write(found.furtherNodes());
         }
         return found;
-    }
-
-    private static void save(TomlFile config) {
-        config.write(new SeedSettings(config).hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
     }
 
     /**

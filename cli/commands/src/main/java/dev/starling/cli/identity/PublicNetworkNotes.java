@@ -10,7 +10,7 @@ final class PublicNetworkNotes {
     static final String OWN_SEED = "run 'starling seed --all' on a public machine, and 'starling init HOST' here";
 
     private static final String LOCAL =
-            "Machines in one local network need no server; add --lan to 'pair' and 'fleet'.";
+            "Machines in one local network need no server; use 'starling pair NAME --lan' or 'starling fleet add NAME --lan'.";
 
     private PublicNetworkNotes() {}
 
@@ -51,8 +51,7 @@ final class PublicNetworkNotes {
             console.note("the public IPFS network and the mailbox server work from this machine");
         }
         if (!found.furtherNodes().isEmpty()) {
-            console.note(
-                    "the usual bootstrap nodes did not respond, so the key bootstrap now has those that Kubo lists");
+            console.note("the usual bootstrap nodes did not respond, so commands will also try those that Kubo lists");
         }
         return "";
     }

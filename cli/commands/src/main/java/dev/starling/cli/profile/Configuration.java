@@ -46,6 +46,16 @@ public record Configuration(
         return applied.containsKey(option);
     }
 
+    /** Returns whether this command's bootstrap peers come from a list in the file that names the public network. */
+    public boolean usesPublicNetwork() {
+        Setting used = applied.get("--bootstrap");
+        return used != null
+                && used.source() != Setting.Source.ENVIRONMENT
+                && inFile().stream()
+                        .anyMatch(setting -> setting.path().equals(used.path())
+                                && setting.values().contains(PUBLIC_NETWORK));
+    }
+
     /** Returns whether an option's value comes from a {@link SharedKey}. */
     public boolean providesForAllCommands(String option) {
         Setting setting = applied.get(option);

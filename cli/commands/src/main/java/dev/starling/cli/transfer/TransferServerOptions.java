@@ -127,8 +127,12 @@ final class TransferServerOptions {
     }
 
     private void set(TransferOptions options, CliCommand command) {
-        mailboxServer(command).ifPresent(options::server);
-        if (!helper(command).isEmpty()) {
+        // The command leaves out the public network's name, but the nodes that a user lists beside it are no seeds.
+        boolean inPublicNetwork = command.configuration().usesPublicNetwork();
+        mailboxServer(command)
+                .or(() -> Optional.of(TransferOptions.PUBLIC_SERVER).filter(_ -> inPublicNetwork))
+                .ifPresent(options::server);
+        if (inPublicNetwork || !helper(command).isEmpty()) {
             options.relay(transitRelay(command));
         }
     }

@@ -372,4 +372,9 @@ final class DefaultPeer implements InternalPeer {
         return "Peer[" + label()
                 + groups.boundEndpoint().map(endpoint -> " at " + endpoint).orElse("") + "]";
     }
+
+    @Override
+    public List<Endpoint> groupBootstrap() {
+        return options.bootstrapEndpoints();
+    }
 }

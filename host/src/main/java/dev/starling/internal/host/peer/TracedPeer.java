@@ -309,4 +309,9 @@ final class TracedPeer implements InternalPeer {
     public String toString() {
         return peer.toString();
     }
+
+    @Override
+    public List<Endpoint> groupBootstrap() {
+        return peer.groupBootstrap();
+    }
 }

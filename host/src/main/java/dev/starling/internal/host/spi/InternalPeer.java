@@ -1,5 +1,6 @@
 package dev.starling.internal.host.spi;
 
+import dev.starling.core.Endpoint;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.serving.DrainableHandler;
@@ -48,6 +49,9 @@ public interface InternalPeer extends Peer, DrainablePeer {
     Subscription handleDrainable(String protocol, DrainableHandler drainable);
 
     ProblemLog problems();
+
+    /** Returns the configured bootstrap peers for groups. */
+    List<Endpoint> groupBootstrap();
 
     PeerObservers observers();
 }
