@@ -77,7 +77,7 @@ class WebSocketConnectionTest {
         Semaphore mayReturn = new Semaphore(0);
         OutputStream slow = new ByteArrayOutputStream() {
             @Override
-            public void write(byte[] bytes, int from, int length) {
+            public synchronized void write(byte[] bytes, int from, int length) {
                 writes.add(HexFormat.of().formatHex(bytes, from, from + length));
                 mayReturn.acquireUninterruptibly();
             }
