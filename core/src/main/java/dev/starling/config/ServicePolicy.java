@@ -33,7 +33,7 @@ public final class ServicePolicy extends ImmutableSettings<ServicePolicy> {
 
     /**
      * Returns the limit for the data of all clients together, or 0 for no limit. The clients that want more get equal
-     * shares. The burst is one second's worth, and at least the largest message or datagram of the service for each client.
+     * shares. The burst is one second's worth, and at least the largest message or datagram of the service.
      */
     public long totalBytesPerSecond() {
         return totalBytesPerSecond;

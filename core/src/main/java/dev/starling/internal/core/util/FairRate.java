@@ -144,7 +144,11 @@ public final class FairRate {
         /** Accounts for a datagram, which cannot wait. Returns false if it must be dropped, because this flow has used up its share. */
         public boolean tryTake(int bytes, long nowNs) {
             int quantum = quantumBytes(nowNs);
-            if (owes && finish - served + bytes > quantum) {
+            // A flow without a debt may borrow one second of its share, so that a datagram can exceed the quantum.
+            boolean fits = owes
+                    ? finish - served + bytes <= quantum
+                    : rate == 0 || bytes - Math.max(0, credit) <= (double) rate / (active.size() + 1);
+            if (!fits) {
                 return false;
             }
             charge(bytes, nowNs);
