@@ -84,7 +84,7 @@ public final class GroupsCommand extends CliCommand {
 
     private void delete(String name, List<NameFolder> groups, Console console) {
         NameFolder group = groups.stream()
-                .filter(one -> one.name().equals(name))
+                .filter(one -> one.isNamed(name))
                 .findFirst()
                 .orElseThrow(() ->
                         new CommandFailed("no group named \"" + name + "\" is stored; 'starling groups' lists them"));

@@ -76,8 +76,7 @@ public final class RoomsCommand extends CliCommand {
 
     private void delete(String name, List<StoredRoom> rooms, Console console) {
         List<StoredRoom> named = rooms.stream()
-                .filter(room ->
-                        room.name().equals(name) && (id == null || room.id().equals(id)))
+                .filter(room -> room.isNamed(name) && (id == null || room.id().equals(id)))
                 .toList();
         if (named.isEmpty()) {
             throw new CommandFailed("no room named \"" + name + "\"" + (id == null ? "" : " with the id " + id)

@@ -73,6 +73,11 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         }
     }
 
+    /** Returns whether a name looks like this folder's. */
+    public boolean isNamed(String other) {
+        return Normalizer.normalize(name, Normalizer.Form.NFC).equals(Normalizer.normalize(other, Normalizer.Form.NFC));
+    }
+
     /** Returns whether a secret has the form of those from {@link #newSecret}. */
     public static boolean isGenerated(String secret) {
         return GENERATED.matcher(secret).matches();

@@ -60,6 +60,11 @@ public record StoredRoom(NameFolder named, Path folder, List<Path> secretFiles) 
                 .toList();
     }
 
+    /** Returns whether a name looks like this room's. */
+    public boolean isNamed(String other) {
+        return named.isNamed(other);
+    }
+
     public String name() {
         return named.name();
     }

@@ -119,4 +119,12 @@ class NameFolderTest {
         RoomCopies.open(kitchen, "correcthorsebatterystaples", _ -> {}).close();
         assertThat(idFiles(kitchen)).isEmpty();
     }
+
+    @Test
+    void names_that_differ_only_in_the_composition_of_an_accent_share_a_folder() {
+        NameFolder composed = folder(NameFolder.Kind.ROOM, "caf\u00e9");
+        assertThat(folder(NameFolder.Kind.ROOM, "cafe\u0301").path()).isEqualTo(composed.path());
+        assertThat(composed.isNamed("cafe\u0301")).isTrue();
+        assertThat(composed.isNamed("cafe")).isFalse();
+    }
 }
