@@ -53,6 +53,9 @@ public final class Spool implements AutoCloseable {
         boolean stdin = pipe.toString().equals("-");
         boolean anonymous = stdin || pipe.startsWith("/dev") || pipe.startsWith("/proc");
         Path file = folder.resolve(anonymous ? STDIN : String.valueOf(pipe.getFileName()));
+        // The command takes no signals yet, so one would end the JVM during this read.
+        Thread cleanup = new Thread(this::close);
+        Runtime.getRuntime().addShutdownHook(cleanup);
         try {
             if (stdin) {
                 Files.copy(shell.in(), file);
@@ -65,6 +68,16 @@ public final class Spool implements AutoCloseable {
         } catch (IOException e) {
             throw new CommandFailed("cannot copy " + (stdin ? STDIN : pipe) + " to " + file + ": "
                     + FileProblems.text(e) + "; TMPDIR names the folder for this copy");
+        } finally {
+            removeHook(cleanup);
+        }
+    }
+
+    private static void removeHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException exiting) {
+            // The hook is running.
         }
     }
 
