@@ -94,7 +94,7 @@ public abstract class OpenDocument implements AutoCloseable {
      * Blocks until all edits so far are durable on disk. Without this call, they are written shortly afterwards.
      *
      * @return false if the peer has no store, the store cannot take the edits ({@link Documents#onProblem} reports
-     *     why), or the time runs out
+     *     why), or the time runs out. After a failed write, it returns false at once until the store has retried
      */
     public abstract boolean awaitStored(Duration timeout);
 

@@ -102,7 +102,11 @@ final class MailboxSearch {
             return meeting;
         } catch (PeerException e) {
             // A code is valid only at the server that has assigned its number.
-            if (codeShown || e.code() == PeerException.Code.INTERRUPTED || e.code() == PeerException.Code.CLOSED) {
+            // After a timeout, the next address may be that of the same server, whose mailbox is then crowded.
+            if (codeShown
+                    || e.code() == PeerException.Code.TIMEOUT
+                    || e.code() == PeerException.Code.INTERRUPTED
+                    || e.code() == PeerException.Code.CLOSED) {
                 throw e;
             }
             if (e.code() != PeerException.Code.UNREACHABLE && firstRefusal == null) {

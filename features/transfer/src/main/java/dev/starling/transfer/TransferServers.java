@@ -70,7 +70,10 @@ record TransferServers(List<URI> mailbox, Optional<TransitAddress> relay) {
                 if (e.code() == PeerException.Code.INTERRUPTED || peer.isClosed()) {
                     throw e;
                 }
-                problems.add("the seed " + candidate + " offers no mailbox server (" + e.getMessage() + ")");
+                problems.add("the seed " + candidate
+                        + (e.code() == PeerException.Code.UNSUPPORTED
+                                ? " has no mailbox server; run it as 'starling seed --all'"
+                                : " does not respond (" + e.getMessage() + ")"));
             }
         }
         if (problems.isEmpty()) {
@@ -78,9 +81,8 @@ record TransferServers(List<URI> mailbox, Optional<TransitAddress> relay) {
         }
         throw new PeerException(
                 PeerException.Code.UNREACHABLE,
-                String.join("; ", problems) + ". A peer with a seed uses no public server, so run the seed with its"
-                        + " mailbox service, or "
-                        + SettingHint.MAILBOX_SERVER.after("name a server such as " + TransferOptions.PUBLIC_SERVER));
+                String.join("; ", problems) + ". A peer with a seed uses no public server, unless you "
+                        + SettingHint.MAILBOX_SERVER.after("name " + TransferOptions.PUBLIC_SERVER));
     }
 
     /** Returns empty if the peer is not a seed. */

@@ -120,6 +120,9 @@ final class CodeOptions {
             Exchange<T> exchange) {
         Optional<URI> mailbox = mailbox(command);
         List<Multiaddr> seeds = lan ? List.of() : seeds(mailbox, given.isPresent());
+        List<Multiaddr> asked = seeds.isEmpty() && !lan
+                ? command.configuration().ownRelay().stream().toList()
+                : seeds;
         AtomicBoolean begun = new AtomicBoolean();
         BiConsumer<String, Code> show = (option, code) -> {
             begun.set(true);
@@ -129,7 +132,7 @@ final class CodeOptions {
                             + instruction + option);
         };
         try (HostSession session =
-                HostSession.open(command.shell(), console, new HostSettings().as(IdentityUse.NONE), reaching(seeds))) {
+                HostSession.open(command.shell(), console, new HostSettings().as(IdentityUse.NONE), reaching(asked))) {
             Transfers transfers = Transfers.on(session.peer());
             return session.await("the other side", () -> {
                 if (!lan) {

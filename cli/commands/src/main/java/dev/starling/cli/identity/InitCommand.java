@@ -341,9 +341,8 @@ public final class InitCommand extends CliCommand {
         }
         settings.useAddress(node);
         if (settings.values(SharedKey.RELAY_URL).isEmpty() && !list) {
-            console.note(
-                    "the seed has no mailbox server for magic-wormhole's programs, so codes work only between Starlings,"
-                            + " and only if it runs 'starling up --relay'; no public server is used");
+            console.note("the seed has no mailbox server on its own port. Codes work if it runs 'starling up --relay',"
+                    + " but not with 'starling seed --relay'; no public server is used");
         } else if (reported.isEmpty() && !list) {
             console.note("the seed's default ports are assumed");
         }

@@ -1,5 +1,7 @@
 package dev.starling.cli.profile;
 
+import dev.starling.encoding.Multiaddr;
+import dev.starling.node.network.FleetRelay;
 import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TomlContent;
@@ -7,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The configuration of one run of a command.
@@ -54,6 +57,25 @@ public record Configuration(
                 && inFile().stream()
                         .anyMatch(setting -> setting.path().equals(used.path())
                                 && setting.values().contains(PUBLIC_NETWORK));
+    }
+
+    /** Returns the local address of this profile's {@code up}, if that is its fleet's only seed. */
+    public Optional<Multiaddr> ownRelay() {
+        if (!valuesInFile("up", "relay").toList().equals(List.of("true"))
+                || valuesInFile("bootstrap").findAny().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(Multiaddr.parse(valuesInFile("up", "listen")
+                .filter(address -> address.matches("/ip4/[0-9.]+/tcp/[0-9]+"))
+                .map(address -> address.replace("/0.0.0.0/", "/127.0.0.1/"))
+                .findFirst()
+                .orElse("/ip4/127.0.0.1/tcp/" + FleetRelay.PORT)));
+    }
+
+    private Stream<String> valuesInFile(String... path) {
+        return inFile().stream()
+                .filter(setting -> setting.path().equals(List.of(path)))
+                .flatMap(setting -> setting.values().stream());
     }
 
     /** Returns whether an option's value comes from a {@link SharedKey}. */

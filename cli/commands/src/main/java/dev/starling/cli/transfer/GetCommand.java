@@ -164,7 +164,7 @@ public final class GetCommand extends CliCommand {
 
     private Offered get(Code wanted, Destination destination, Console console) {
         try (HostSession session =
-                        HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console));
+                        HostSession.open(shell(), console, settings, host -> place.applyToHost(host, this, console));
                 IncomingTransfer getting = Transfers.on(session.peer())
                         .receive(wanted, options -> place.apply(options, this, settings, console))) {
             Offered offered = session.await("the sender", getting::awaitOffer);

@@ -244,7 +244,7 @@ public final class SendCommand extends CliCommand {
                     receivers);
         }
         try (HostSession session =
-                HostSession.open(shell(), console, settings, host -> place.applyToHost(host, console))) {
+                HostSession.open(shell(), console, settings, host -> place.applyToHost(host, this, console))) {
             Transfers transfers = Transfers.on(session.peer());
             session.continueAfterTakeover(Transfers::on);
             try (OutgoingTransfer sending = given == null

@@ -111,7 +111,7 @@ final class TransferServerOptions {
     }
 
     /** Configures the underlying host. */
-    void applyToHost(PeerOptions options, Console console) {
+    void applyToHost(PeerOptions options, CliCommand command, Console console) {
         if (!noListen) {
             PeerSettings.of(options).listenOnTcp(DualStack.ALL_INTERFACES);
         }
@@ -119,6 +119,9 @@ final class TransferServerOptions {
             HostSettings.listenOnQuic(options, console);
         }
         bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));
+        if (bootstrap.addresses().isEmpty()) {
+            command.configuration().ownRelay().ifPresent(address -> options.bootstrap(address.toString()));
+        }
     }
 
     /** Validates the server addresses. */

@@ -149,7 +149,8 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         if (env.nowNs() >= confirmedByNs) {
             fail(
                     WormholeFailure.DESERTED,
-                    "another client used this code but did not respond for a minute; the code is no longer valid, so create a new one",
+                    (plan.expects() ? "the other side has probably stopped: it" : "another client used this code but")
+                            + " did not respond for a minute; the code is no longer valid, so create a new one",
                     env);
             return;
         }
