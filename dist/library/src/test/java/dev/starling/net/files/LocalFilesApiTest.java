@@ -9,10 +9,12 @@ import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
 import dev.starling.ipfs.IpfsPath;
+import dev.starling.peer.Peer;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.transfer.FolderWalk;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,15 +71,22 @@ class LocalFilesApiTest {
         Path photo = Files.write(notes.resolve("photo"), new byte[100_000]);
         try (BlockStore store = IpfsFiles.store(root.resolve("blocks"), 1 << 20);
                 SimulatedWorld world = SimulatedWorld.seeded(1)) {
-            Ipfs ipfs = Ipfs.on(
-                    world.peer(options -> options.srp(false)),
-                    IpfsOptions.defaults().withoutDht().store(store));
+            Peer provider = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+            Peer client = world.peer(options -> options.srp(false));
+            Ipfs ipfs = Ipfs.on(client, IpfsOptions.defaults().withoutDht().store(store));
             Cid folder = ipfs.pin(IpfsPath.of(ipfs.add(IpfsFiles.source(notes))));
             Cid file = ipfs.pin(IpfsPath.of(ipfs.add(IpfsFiles.source(photo))));
 
             ipfs.remove(folder);
             assertThat(store.bytes()).isBetween(100_000L, 100_500L);
             ipfs.remove(file);
+            assertThat(store.bytes()).isZero();
+
+            Cid fetched = Ipfs.on(provider, IpfsOptions.defaults().withoutDht()).add(IpfsFiles.source(photo));
+            client.connect(provider.addresses().getFirst());
+            ipfs.exportCar(IpfsPath.of(fetched), OutputStream.nullOutputStream());
+            assertThat(store.bytes()).isPositive();
+            store.clearCache();
             assertThat(store.bytes()).isZero();
         }
     }

@@ -300,6 +300,8 @@ class FeatureWavesTest {
                             }))
                             .isOne();
                     ipfs.remove(ipfs.pin(IpfsPath.of(roots.getLast())));
+                    // Removing has erased the content, which must fill the cache, so that the waves exceed its limit.
+                    ipfs.exportCar(IpfsPath.of(roots.getLast()), OutputStream.nullOutputStream());
                     roots.forEach(source::remove);
                 },
                 "internal.ipfs.bitswap.WantMachine finished");
