@@ -18,6 +18,7 @@ nav:
       - docs/concepts/nat-traversal.md
       - docs/how-to/napster-gnutella.md
   - Build:
+      - docs/concepts/overview.md
       - docs/tutorials/two-peers.md
       - docs/tutorials/two-homes.md
       - docs/how-to/http-and-rpc.md
@@ -45,6 +46,7 @@ nav:
   - Connect:
       - docs/how-to/tunnels.md
       - docs/how-to/fleet.md
+      - docs/how-to/space-commands.md
   - Operate:
       - docs/how-to/public-node.md
       - docs/how-to/command-line.md
