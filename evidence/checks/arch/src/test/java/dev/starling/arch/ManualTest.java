@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the Java code of the README, the tutorials and the how-to guides, as it stands on the page. */
+/** Compiles and runs the Java code of the README and the manual, as it stands on the page. */
 class ManualTest {
     private static final List<Snippet> SNIPPETS = Snippet.ofManual();
 

@@ -47,11 +47,12 @@ record Snippet(
             %s}
             """;
 
-    /** Returns the snippets of the README, the tutorials, the how-to guides and the concepts. */
+    /** Returns the snippets of the README and the manual. */
     static List<Snippet> ofManual() {
         List<Snippet> all = new ArrayList<>();
         read(Sources.repositoryFile("README.md"), all);
-        for (String part : List.of("docs/tutorials", "docs/how-to", "docs/concepts")) {
+        for (String part :
+                List.of("docs/tutorials", "docs/how-to", "docs/concepts", "docs/reference", "docs/protocol")) {
             files(Sources.repositoryFile(part), ".md").forEach(page -> read(page, all));
         }
         return all;
