@@ -255,9 +255,12 @@ class ScenarioCommandsTest {
     void a_comparison_that_needs_too_many_open_files_is_refused() {
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         assumeTrue(system.getMaxFileDescriptorCount() < 1_000_000, "the limit allows 1,000 fully linked peers");
-        Result result = new Cli().call("testbed", "compare", "--peers", "1000");
+        Result result = new Cli().call("testbed", "compare", "--peers", "1000", "--topology", "full");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("a testbed of 1000 peers needs about 1000100 open files");
+        assertThat(result.err())
+                .contains(
+                        "a testbed of 1000 peers in the topology full needs about 1000100 open files",
+                        "or use the topology random:3");
     }
 
     @Test
@@ -265,6 +268,8 @@ class ScenarioCommandsTest {
         Path file = file("many.yaml", "name: many", "peers: 10000", "topology: ring");
         Result result = new Cli().call("testbed", "run", file.toString());
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("on real sockets can have at most 1000; add --simulated, which allows 10000");
+        assertThat(result.err())
+                .contains(
+                        "on real sockets can have at most 1000 peers, not 10000; add --simulated, which allows 10000");
     }
 }

@@ -109,7 +109,7 @@ class TestbedCommandsTest {
                     .reads(byCtrlC ? "" : "quit\n")
                     .start("testbed", "--peers", "2", "--no-page", "--simulated", "--zipkin", url);
             if (byCtrlC) {
-                running.until("press Ctrl-C to stop");
+                running.until("Ctrl-C stops");
             }
             Result result = byCtrlC ? running.stop() : running.end();
             assertThat(result.exitCode()).isEqualTo(byCtrlC ? 130 : 1);

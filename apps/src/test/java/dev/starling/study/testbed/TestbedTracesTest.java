@@ -54,7 +54,7 @@ class TestbedTracesTest {
         Cli.Running running = new Cli()
                 .reads("")
                 .start("testbed", "--simulated", "--no-page", "--peers=2", "--transport=tcp", "--trace=" + file);
-        running.until("press Ctrl-C to stop");
+        running.until("Ctrl-C stops");
 
         assertThat(running.stop().exitCode()).isEqualTo(130);
         assertThat(Files.readAllLines(file))

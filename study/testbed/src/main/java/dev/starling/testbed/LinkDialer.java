@@ -6,10 +6,12 @@ import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /** Dials the links of a {@link StreamJob} concurrently, since thousands in turn would take hours. */
 final class LinkDialer {
+    private static final Duration STEP = Duration.ofMillis(10);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
     /** Concurrent dials in virtual time. Real handshakes compete for the CPU, so their limit is lower. */
     private static final int SIMULATED_BATCH = 500;
@@ -57,7 +59,8 @@ final class LinkDialer {
         for (int begin = 0; begin < edges.size(); ) {
             int end = Math.min(edges.size(), begin + (world instanceof SimulatedWorld ? SIMULATED_BATCH : realBatch));
             Duration lag = clock.lag();
-            failed.addAll(dialBatch(edges.subList(begin, end), timeout));
+            int done = total - edges.size() + begin - failed.size();
+            failed.addAll(dialBatch(edges.subList(begin, end), timeout, () -> progress.at("linking", done, total)));
             realBatch = Math.clamp(
                     clock.wasSlowSince(lag) ? realBatch / 2 : realBatch * 2L, REAL_BATCH_MIN, REAL_BATCH_MAX);
             progress.at("linking", total - edges.size() + end - failed.size(), total);
@@ -66,7 +69,7 @@ final class LinkDialer {
         return failed;
     }
 
-    private List<Topology.Edge> dialBatch(List<Topology.Edge> edges, Duration timeout) {
+    private List<Topology.Edge> dialBatch(List<Topology.Edge> edges, Duration timeout, Runnable reportProgress) {
         List<Pending<Boolean>> results = new ArrayList<>();
         for (Topology.Edge edge : edges) {
             Pending<Boolean> result = world.pending();
@@ -75,7 +78,14 @@ final class LinkDialer {
         }
         List<Topology.Edge> failed = new ArrayList<>();
         for (int i = 0; i < edges.size(); i++) {
-            if (!clock.await(results.get(i), timeout.multipliedBy(2)).orElse(false)) {
+            // A simulated batch computes for seconds, and only a report of progress can cancel it.
+            JobClock.Deadline deadline = clock.deadline(timeout.multipliedBy(2));
+            Optional<Boolean> linked = Optional.empty();
+            while (linked.isEmpty() && !deadline.hasPassed()) {
+                reportProgress.run();
+                linked = results.get(i).await(STEP);
+            }
+            if (!linked.orElse(false)) {
                 failed.add(edges.get(i));
             }
         }

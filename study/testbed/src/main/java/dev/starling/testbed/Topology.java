@@ -76,7 +76,7 @@ public record Topology(Kind kind, int degree) {
             case RING -> ring(edges, peers);
             case RANDOM -> {
                 ring(edges, peers);
-                int wanted = (int) Math.min((long) peers * degree, (long) peers * (peers - 1) / 2);
+                long wanted = linkCount(peers);
                 while (edges.size() < wanted) {
                     int one = random.nextInt(peers);
                     int other = random.nextInt(peers);
@@ -87,6 +87,17 @@ public record Topology(Kind kind, int degree) {
             }
         }
         return new ArrayList<>(edges);
+    }
+
+    /** Returns the number of links that {@link #edges} makes. */
+    public long linkCount(int peers) {
+        long pairs = (long) peers * (peers - 1) / 2;
+        return switch (kind) {
+            case FULL -> pairs;
+            case LINE -> peers - 1L;
+            case RING -> Math.min(peers, pairs);
+            case RANDOM -> Math.min((long) peers * degree, pairs);
+        };
     }
 
     private static void chain(SortedSet<Edge> edges, int peers) {

@@ -2,14 +2,11 @@ package dev.starling.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.peer.World;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.testbed.scenario.Scenario;
-import dev.starling.testbed.scenario.ScenarioFile;
+import dev.starling.testbed.run.Scenario;
 import dev.starling.testbed.scenario.ScenarioLibrary;
-import dev.starling.testbed.scenario.ScenarioRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,10 +17,9 @@ import org.junit.jupiter.api.Test;
 class LinksBehindNatsTest {
     @Test
     void most_links_of_nat_mix_join_two_peers_behind_nats_and_symmetric_nats_have_links_too() {
-        Scenario scenario = ScenarioFile.parse(ScenarioLibrary.text("nat-mix").orElseThrow());
-        try (World world = ScenarioRun.world(scenario);
-                MainJob job = MainJob.of(world, scenario.settings(true), Progress.NONE, Watch.NONE)) {
-            assertThat(job.start()).isTrue();
+        Scenario scenario = ScenarioLibrary.named("nat-mix").orElseThrow();
+        try (SimulatedRun started = SimulatedRun.start(scenario)) {
+            MainJob job = started.peers().job();
             List<MainJob.Row> peers = job.table();
             List<Topology.Edge> links = job.links();
             assertThat(peers).allMatch(peer -> peer.links() > 0);

@@ -101,7 +101,8 @@ enum Layer {
             case LAB -> EnumSet.of(PLATFORM, SIM, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);
             case TESTBED ->
-                EnumSet.of(PLATFORM, INSPECTOR, PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
+                EnumSet.of(
+                        PLATFORM, INSPECTOR, SPACES, PROGRAMS, LAB, SIM, NET, PEER, OVERLAYS, TRACE, PROTOCOLS, CORE);
             // Another rule allows each world in only one class.
             case COMMANDS -> EnumSet.complementOf(EnumSet.of(OVERLAYS, SERVICES, MICROMETER, INSPECTOR, JUNIT));
         };

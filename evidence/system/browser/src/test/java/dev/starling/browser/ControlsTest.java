@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Overview;
-import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.observe.Observation;
-import dev.starling.testbed.web.JobSnapshots;
+import dev.starling.testbed.run.Setup;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,7 +21,7 @@ final class ControlsTest {
     private static Page open(Chromium chromium, Testbed testbed) {
         Page page = chromium.page(1440, 1000, ColorScheme.DARK);
         page.navigate(testbed.page().url());
-        int peers = testbed.live().overview().peers().size();
+        int peers = testbed.peers().overview().peers().size();
         page.waitForFunction("n => starling.network().nodes.filter(number => number >= 0).length === n", peers);
         page.click("#more > summary");
         return page;
@@ -41,21 +39,21 @@ final class ControlsTest {
     /** Waits for what the testbed says, and then for the page to draw the same. */
     private static void comesTrue(Page page, Testbed testbed, String what, Predicate<Overview> wanted) {
         for (int i = 0; i < PATIENCE_MS / 50; i++) {
-            if (wanted.test(testbed.live().overview())) {
+            if (wanted.test(testbed.peers().overview())) {
                 drawsTheSame(page, testbed);
                 return;
             }
             page.waitForTimeout(50);
         }
         throw new AssertionError(
-                what + " did not come true: " + testbed.live().overview().cut());
+                what + " did not come true: " + testbed.peers().overview().cut());
     }
 
     /** Peers, links and cuts on the canvas are those of the testbed. */
     private static void drawsTheSame(Page page, Testbed testbed) {
         String differences = "";
         for (int i = 0; i < PATIENCE_MS / 100; i++) {
-            differences = differences(page, testbed.live().overview());
+            differences = differences(page, testbed.peers().overview());
             if (differences.isEmpty()) {
                 return;
             }
@@ -114,7 +112,7 @@ final class ControlsTest {
             logs(page, "there is no peer 5");
             // Time is not left slow for a message that was refused.
             page.evaluate("async () => (await import('/controls.js')).press('publish')");
-            testbed.live().fresh().join();
+            testbed.fresh();
             comesTrue(page, testbed, "speed 1", overview -> overview.clock().speed() == 1);
 
             choose(page, 0, 1);
@@ -162,7 +160,7 @@ final class ControlsTest {
             Page page = open(chromium, testbed);
             page.click("#pause");
             comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
-            long pausedNs = testbed.live().overview().timeNs();
+            long pausedNs = testbed.peers().overview().timeNs();
             page.click("#step");
             comesTrue(page, testbed, "a step", overview -> overview.timeNs() == pausedNs + 50_000_000);
             page.waitForFunction("() => starling.store.clock.paused");
@@ -260,7 +258,7 @@ final class ControlsTest {
             press(page, "replay");
             page.waitForFunction("() => starling.store.run.seed === 6");
             drawsTheSame(page, testbed);
-            assertThat(testbed.current().seed()).isEqualTo(6);
+            assertThat(testbed.live().setup().seed()).isEqualTo(6);
 
             page.navigate("about:blank");
             page.navigate(link);
@@ -278,9 +276,9 @@ final class ControlsTest {
 
     @Test
     void real_peers_do_not_wait_and_the_page_says_why() {
-        RunPlan file = new RunPlan(false, 1, 6, Topology.parse("ring"), MainJob.Transport.TCP, List.of());
+        Setup file = Testbed.setup(/* simulated= */ false, 1, 6, "ring", MainJob.Transport.TCP);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(file, JobSnapshots::new)) {
+                Testbed testbed = Testbed.of(file)) {
             Page page = open(chromium, testbed);
             for (String control :
                     List.of("#pause", "#step", "#speed", "aside [data-command=loss]", "aside [data-command=latency]")) {
@@ -333,7 +331,7 @@ final class ControlsTest {
             assertThat(page.inputValue("#colour")).isEqualTo("hop");
             // Time passes as before, and each number is that of the testbed.
             comesTrue(page, testbed, "speed 1", overview -> overview.clock().speed() == 1);
-            MainJob.Summary summary = testbed.live().fresh().join().summary();
+            MainJob.Summary summary = testbed.fresh().summary();
             page.waitForFunction(
                     "([published, delivered, links]) => { const s = starling.store.summary; const items = [...starling.store.items.values()];"
                             + " return s.published === published && s.delivered === delivered && s.links === links"
@@ -391,7 +389,7 @@ final class ControlsTest {
             logs(page, "received by 6 of 6");
             page.keyboard().press(" ");
             comesTrue(page, testbed, "a pause", overview -> overview.clock().paused());
-            assertThat(testbed.live().overview().summary().published()).isEqualTo(2);
+            assertThat(testbed.peers().overview().summary().published()).isEqualTo(2);
             page.keyboard().press("r");
             page.evaluate("() => document.getElementById('toast').togglePopover(false)");
             page.click("#copy-link");

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Overview;
-import dev.starling.testbed.live.RunPlan;
-import dev.starling.testbed.web.JobSnapshots;
+import dev.starling.testbed.run.Setup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -70,7 +68,7 @@ final class CostTest {
         long cpu = cpuNs();
         long wall = System.nanoTime();
         testbed.live().submit("publish " + number + " turn " + number).join();
-        while (testbed.live().overview().timeNs() < virtual + length.toNanos()) {
+        while (testbed.peers().overview().timeNs() < virtual + length.toNanos()) {
             pause();
         }
         double seconds = (fresh(testbed) - virtual) / 1e9;
@@ -79,11 +77,11 @@ final class CostTest {
 
     /** Virtual time at this moment: a picture tells when it was made, and pictures of many peers are seconds apart. */
     private static long fresh(Testbed testbed) {
-        Overview old = testbed.live().overview();
-        while (testbed.live().overview() == old) {
+        Overview old = testbed.peers().overview();
+        while (testbed.peers().overview() == old) {
             pause();
         }
-        return testbed.live().overview().timeNs();
+        return testbed.peers().overview().timeNs();
     }
 
     private static double[] turnWithReader(Testbed testbed, int number, Duration length) throws IOException {
@@ -116,10 +114,9 @@ final class CostTest {
 
     @Test
     void an_open_page_costs_a_tenth_at_most() throws Exception {
-        RunPlan file =
-                new RunPlan(true, 1, PEERS, Topology.parse("random:3"), MainJob.Transport.parse(TRANSPORT), List.of());
+        Setup file = Testbed.setup(/* simulated= */ true, 1, PEERS, "random:3", MainJob.Transport.parse(TRANSPORT));
         long began = System.nanoTime();
-        try (Testbed testbed = Testbed.of(file, JobSnapshots::new)) {
+        try (Testbed testbed = Testbed.of(file)) {
             double startS = (System.nanoTime() - began) / 1e9;
             testbed.live().submit("speed max").join();
             List<double[]> without = new ArrayList<>();

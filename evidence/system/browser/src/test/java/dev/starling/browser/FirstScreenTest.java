@@ -6,9 +6,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.RunPlan;
-import dev.starling.testbed.web.JobSnapshots;
+import dev.starling.testbed.run.Setup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -128,9 +126,9 @@ final class FirstScreenTest {
 
     @Test
     void a_snapshot_is_replayed_with_its_markers_and_a_later_incomplete_one_replaces_its_verdict() {
-        RunPlan plan = new RunPlan(true, 2, 4, Topology.parse("full"), MainJob.Transport.TCP, List.of());
+        Setup plan = Testbed.setup(/* simulated= */ true, 2, 4, "full", MainJob.Transport.TCP);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(plan, JobSnapshots::new)) {
+                Testbed testbed = Testbed.of(plan)) {
             Page page = ViewsTest.open(chromium, testbed);
             page.click("#snapshot");
             Chromium.sees(page, "#legend", "not recorded yet");
@@ -158,9 +156,9 @@ final class FirstScreenTest {
 
     @Test
     void the_snapshots_view_shows_the_snapshot_that_is_being_replayed() {
-        RunPlan plan = new RunPlan(true, 2, 4, Topology.parse("full"), MainJob.Transport.TCP, List.of());
+        Setup plan = Testbed.setup(/* simulated= */ true, 2, 4, "full", MainJob.Transport.TCP);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(plan, JobSnapshots::new)) {
+                Testbed testbed = Testbed.of(plan)) {
             Page page = ViewsTest.open(chromium, testbed);
             ViewsTest.obey(testbed, "snapshot 0");
             ViewsTest.obey(testbed, "partition 0-2 | 3");

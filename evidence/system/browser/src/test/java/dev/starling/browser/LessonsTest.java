@@ -77,7 +77,7 @@ final class LessonsTest {
             assertThat(page.textContent("#spread-text")).contains("39 of 39", "over up to 20 hops");
             Chromium.sees(page, "#legend", "hop 1, 8, 15: 6", "hop 7, 14: 4");
             heldAtTheEnd(page, 3);
-            page.waitForCondition(() -> testbed.live().overview().clock().speed() == 1);
+            page.waitForCondition(() -> testbed.peers().overview().clock().speed() == 1);
             assertThat(chromium.complaints()).isEmpty();
         }
     }

@@ -4,20 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.starling.sim.SimulatedWorld;
-import dev.starling.testbed.Progress;
-import dev.starling.testbed.overlay.OverlayControl;
-import dev.starling.testbed.overlay.OverlayJob;
 import dev.starling.testbed.overlay.OverlayKind;
-import dev.starling.testbed.overlay.OverlaySettings;
-import dev.starling.testbed.web.OverlayPage;
+import dev.starling.testbed.overlay.OverlayProtocol;
+import dev.starling.testbed.run.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,72 +17,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The page of an overlay: lookups and messages on their way, dark, light and narrow, and its controls. */
 final class OverlayTest {
-    /** An overlay in virtual time that passes as time does, on a thread of its own. */
-    private static final class Running implements AutoCloseable {
-        private record Asked(String line, CompletableFuture<String> answer) {}
-
-        private final ConcurrentLinkedQueue<Asked> asked = new ConcurrentLinkedQueue<>();
-        private final OverlayPage page;
-        private final OverlaySettings settings;
-        private final Thread thread;
-        private long beganNs = System.nanoTime();
-        private volatile boolean ended;
-
-        Running(OverlayKind kind, int peers) throws IOException {
-            settings = OverlaySettings.of(kind, peers, 3).simulated();
-            Function<String, CompletableFuture<String>> controls = line -> {
-                Asked wish = new Asked(line, new CompletableFuture<>());
-                asked.add(wish);
-                return wish.answer;
-            };
-            page = OverlayPage.open(0, "starling testbed --overlay " + kind, controls);
-            thread = Thread.ofPlatform().name("overlay").start(this::run);
-        }
-
-        private void run() {
-            try (SimulatedWorld world = SimulatedWorld.seeded(3);
-                    OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> keepPace(world))) {
-                job.show(page);
-                job.start();
-                while (!ended) {
-                    for (Asked wish = asked.poll(); wish != null; wish = asked.poll()) {
-                        try {
-                            wish.answer.complete(job.obey(OverlayControl.parse(wish.line)));
-                        } catch (IllegalArgumentException e) {
-                            wish.answer.completeExceptionally(e);
-                        }
-                    }
-                    job.round();
-                }
-            }
-        }
-
-        private void keepPace(SimulatedWorld world) {
-            long aheadNs = world.elapsed().toNanos() - (System.nanoTime() - beganNs);
-            if (aheadNs > 0) {
-                LockSupport.parkNanos(aheadNs);
-            } else {
-                beganNs -= aheadNs;
-            }
-        }
-
-        @Override
-        public void close() {
-            ended = true;
-            try {
-                thread.join(20_000);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            page.close();
-        }
+    private static Testbed start(OverlayKind kind, int peers) {
+        return Testbed.of(new Setup(new OverlayProtocol(kind), peers, 3, /* simulated= */ true));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"KADEMLIA", "GOSSIPSUB"})
     void an_overlay_is_seen_dark_light_and_narrow(OverlayKind kind) throws IOException {
         try (Chromium chromium = Chromium.start();
-                Running running = new Running(kind, 48)) {
+                Testbed running = start(kind, 48)) {
             shoot(chromium, running, kind + "-dark", 1440, 900, ColorScheme.DARK);
             shoot(chromium, running, kind + "-light", 1440, 900, ColorScheme.LIGHT);
             shoot(chromium, running, kind + "-narrow", 390, 844, ColorScheme.DARK);
@@ -99,10 +34,10 @@ final class OverlayTest {
     }
 
     private static void shoot(
-            Chromium chromium, Running running, String name, int width, int height, ColorScheme scheme) {
+            Chromium chromium, Testbed running, String name, int width, int height, ColorScheme scheme) {
         Page page = chromium.page(width, height, scheme);
         page.setDefaultTimeout(180_000);
-        page.navigate(running.page.url());
+        page.navigate(running.page().url());
         page.waitForSelector("#rounds td");
         page.waitForFunction("() => document.querySelectorAll('#walks button').length > 0");
         Chromium.awaitTransitions(page);
@@ -147,8 +82,8 @@ final class OverlayTest {
         Path file = folder.resolve("run.html");
         try (Chromium chromium = Chromium.start()) {
             Page page = chromium.page(1440, 900, ColorScheme.DARK);
-            try (Running running = new Running(OverlayKind.NAPSTER, 16)) {
-                page.navigate(running.page.url());
+            try (Testbed running = start(OverlayKind.NAPSTER, 16)) {
+                page.navigate(running.page().url());
                 page.waitForSelector("#rounds td");
                 type(page, "kill server", "killed the server");
                 type(page, "overlay plumtree", "peers restart with");
@@ -160,7 +95,7 @@ final class OverlayTest {
 
                 List<?> halfway = (List<?>) page.evaluate(HALFWAY);
                 Page phone = chromium.phone();
-                phone.navigate(running.page.url() + "&time=" + halfway.getFirst());
+                phone.navigate(running.page().url() + "&time=" + halfway.getFirst());
                 phone.waitForSelector("body.past");
                 Chromium.sees(phone, "#now", ": received by " + halfway.getLast() + ".");
                 Chromium.screenshot(phone, "overlay-past-narrow");
@@ -218,10 +153,10 @@ final class OverlayTest {
     @Test
     void what_is_pressed_happens_between_two_rounds() throws IOException {
         try (Chromium chromium = Chromium.start();
-                Running running = new Running(OverlayKind.KADEMLIA, 30)) {
+                Testbed running = start(OverlayKind.KADEMLIA, 30)) {
             Page page = chromium.page(1440, 900, ColorScheme.DARK);
             page.setDefaultTimeout(180_000);
-            page.navigate(running.page.url());
+            page.navigate(running.page().url());
             page.waitForSelector("#rounds td");
             // What the asker has itself is found at the first moment, also when that is looked at later.
             page.waitForFunction("() => document.querySelectorAll('#tl-marks path').length > 1");

@@ -80,7 +80,7 @@ final class PageInBrowserAttackTest {
                                         .startsWith(testbed.page().url().replaceFirst("#.*", ""))))
                         .isEmpty();
                 assertThat(obeyed(testbed)).isZero();
-                assertThat(testbed.live().overview().peers()).hasSize(4);
+                assertThat(testbed.peers().overview().peers()).hasSize(4);
             } finally {
                 stranger.stop(0);
             }

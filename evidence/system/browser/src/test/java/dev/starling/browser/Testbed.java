@@ -2,199 +2,121 @@ package dev.starling.browser;
 
 import dev.starling.net.RealWorld;
 import dev.starling.peer.World;
-import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
-import dev.starling.testbed.check.Verdict;
-import dev.starling.testbed.live.LiveTestbed;
-import dev.starling.testbed.live.Moment;
-import dev.starling.testbed.live.RunPlan;
+import dev.starling.testbed.live.Overview;
+import dev.starling.testbed.live.PeersNetwork;
+import dev.starling.testbed.live.PeersProtocol;
 import dev.starling.testbed.observe.ObservationLog;
-import dev.starling.testbed.scenario.Recording;
-import dev.starling.testbed.scenario.Scenario;
-import dev.starling.testbed.scenario.ScenarioFile;
-import dev.starling.testbed.scenario.ScenarioLibrary;
-import dev.starling.testbed.scenario.ScenarioWatch;
-import dev.starling.testbed.web.JobSnapshots;
+import dev.starling.testbed.run.Protocol;
+import dev.starling.testbed.run.Run;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Setup;
 import dev.starling.testbed.web.PageServer;
-import dev.starling.testbed.web.RunInfo;
 import dev.starling.testbed.web.Runs;
-import dev.starling.testbed.web.Shown;
-import dev.starling.testbed.web.SnapshotSource;
-import dev.starling.testbed.web.TraceSource;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 
-/** A testbed that is up, with its page, on a thread of its own, beginning other runs when the page asks for them. */
-final class Testbed implements AutoCloseable, Runs {
-    private static final int OBSERVATIONS_MAX = 200_000;
-
-    private final AtomicReference<RunPlan> next = new AtomicReference<>();
-    private final CompletableFuture<PageServer> opened = new CompletableFuture<>();
-    private final Function<LiveTestbed, SnapshotSource> snapshots;
-    private final List<Moment> controls = new ArrayList<>();
-    private final int observationsMax;
+/** A testbed with its page, on a thread of its own, which starts the runs that the page requests. */
+final class Testbed implements AutoCloseable, Run.Listener {
+    private final Runs runs;
+    private final PageServer page;
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final Thread thread;
+    private volatile Run run;
     private volatile boolean ended;
-    private volatile RunPlan current;
-    private volatile LiveTestbed live;
-    private final AtomicReference<Scenario> nextScenario = new AtomicReference<>();
-    private volatile Scenario scenario;
-    private volatile ScenarioWatch watch;
 
-    private Testbed(RunPlan first, Function<LiveTestbed, SnapshotSource> snapshots, int observationsMax) {
-        this.observationsMax = observationsMax;
-        this.snapshots = snapshots;
-        next.set(first);
-        current = first;
-        thread = Thread.ofPlatform().name("testbed").start(this::runs);
+    private Testbed(Scenario first, int observations) {
+        runs = new Runs(first);
+        try {
+            page = PageServer.open(0, runs);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        thread = Thread.ofPlatform()
+                .name("testbed")
+                .uncaughtExceptionHandler((_, failure) -> ready.completeExceptionally(failure))
+                .unstarted(() -> {
+                    for (Optional<Scenario> next = Optional.of(first); next.isPresent() && !ended; next = runs.next()) {
+                        drive(next.get(), observations);
+                    }
+                });
     }
 
+    /** Starts SRP peers in the simulator, which have pinged and published. */
     static Testbed simulated(int peers, String topology, long seed) {
-        return of(
-                new RunPlan(true, seed, peers, Topology.parse(topology), MainJob.Transport.UDP, List.of()),
-                JobSnapshots::new);
+        return of(setup(/* simulated= */ true, seed, peers, topology, MainJob.Transport.UDP));
     }
 
-    static Testbed of(RunPlan file, Function<LiveTestbed, SnapshotSource> snapshots) {
-        return of(file, snapshots, OBSERVATIONS_MAX);
+    static Setup setup(boolean simulated, long seed, int peers, String topology, MainJob.Transport transport) {
+        return new Setup(PeersProtocol.forTest(transport, Topology.parse(topology), peers), peers, seed, simulated);
     }
 
-    static Testbed of(RunPlan file, Function<LiveTestbed, SnapshotSource> snapshots, int observationsMax) {
-        Testbed testbed = new Testbed(file, snapshots, observationsMax);
-        testbed.opened.join();
+    static Testbed of(Setup setup) {
+        return of(setup, 200_000);
+    }
+
+    static Testbed of(Setup setup, int observations) {
+        List<Scenario.Step> opening = setup.protocol().kind() == Protocol.Kind.PEERS
+                ? List.of(
+                        new Scenario.Step(Scenario.Cue.AT_ONCE, "ping"),
+                        new Scenario.Step(Scenario.Cue.AT_ONCE, "publish 0 hello from peer 0"))
+                : List.of();
+        Testbed testbed = new Testbed(
+                new Scenario("", "", setup, Scenario.Mode.SCRIPT, opening, Scenario.Goal.at(Scenario.Cue.AT_ONCE)),
+                observations);
+        testbed.thread.start();
+        testbed.ready.join();
         return testbed;
     }
 
-    PageServer page() {
-        return opened.join();
-    }
-
-    LiveTestbed live() {
-        return live;
-    }
-
-    RunPlan current() {
-        return current;
-    }
-
-    private void runs() {
-        try {
-            for (RunPlan file = next.getAndSet(null); file != null && !ended; file = next.getAndSet(null)) {
-                run(file);
-            }
-        } catch (RuntimeException | IOException e) {
-            opened.completeExceptionally(e);
-        }
-    }
-
-    private void run(RunPlan file) throws IOException {
-        ObservationLog log = new ObservationLog(observationsMax);
-        Scenario played = nextScenario.getAndSet(null);
-        scenario = played;
-        watch = played == null ? null : new ScenarioWatch(played, log);
-        try (World world = file.simulated() ? SimulatedWorld.seeded(file.seed()) : RealWorld.open();
-                MainJob job = MainJob.of(
-                        world, played == null ? settings(file) : played.settings(true), (step, done, of) -> {}, log)) {
-            job.start();
-            if (played == null) {
-                if (file.peers() <= 1000) {
-                    job.pingAround();
+    private void drive(Scenario scenario, int observations) {
+        Setup setup = scenario.setup();
+        try (World world = setup.simulated() ? setup.simulatedWorld() : RealWorld.open();
+                Run started = new Run(scenario, world, new ObservationLog(observations), List.of(), this)) {
+            runs.starting(started);
+            if (started.start()) {
+                started.watch();
+                run = started;
+                runs.show();
+                if (scenario.name().isEmpty() && scenario.mode() != Scenario.Mode.REPLAY) {
+                    started.skipAll();
                 }
-                job.publish(0, "hello from peer 0");
+                ready.complete(true);
+                started.drive(() -> false);
             }
-            LiveTestbed testbed = new LiveTestbed(world, job, log, 1, this::record);
-            testbed.script(file.controls());
-            synchronized (this) {
-                controls.clear();
-            }
-            current = file;
-            live = testbed;
-            show(testbed, file);
-            testbed.run(() -> ended || next.get() != null);
-        }
-    }
-
-    private static MainJob.Settings settings(RunPlan file) {
-        return new MainJob.Settings(
-                file.transport(),
-                file.peers(),
-                file.topology(),
-                file.simulated() ? "0.0.0.0" : "127.0.0.1",
-                file.seed(),
-                Duration.ofSeconds(30));
-    }
-
-    private void show(LiveTestbed testbed, RunPlan file) throws IOException {
-        RunInfo info = new RunInfo(
-                file.simulated() ? "simulated" : "real",
-                file.seed(),
-                file.peers(),
-                file.topology().toString(),
-                file.transport().toString(),
-                file.command());
-        Shown shown = new Shown(testbed, info, snapshots.apply(testbed), TraceSource.NONE, this);
-        if (opened.isDone()) {
-            opened.join().show(shown);
-        } else {
-            opened.complete(PageServer.open("localhost", 0, shown));
-        }
-    }
-
-    private synchronized void record(Duration time, dev.starling.testbed.live.Control control) {
-        controls.add(new Moment(time, control));
-    }
-
-    @Override
-    public synchronized Optional<String> file() {
-        return Optional.of(Recording.text(current.simulated(), settings(current), controls));
-    }
-
-    @Override
-    public Optional<String> replay(String file) {
-        try {
-            next.set(Recording.parse(file.lines().toList()).plan());
-            return Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
     @Override
-    public Optional<String> play(String name) {
-        Scenario wanted = ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow());
-        nextScenario.set(wanted);
-        next.set(new RunPlan(true, wanted.seed(), wanted.peers(), wanted.topology(), wanted.transport(), List.of()));
-        return Optional.empty();
+    public boolean wantsEnd() {
+        return ended || runs.wantsNext();
     }
 
-    @Override
-    public Optional<Scenario> scenario() {
-        return Optional.ofNullable(scenario);
+    PageServer page() {
+        return page;
     }
 
-    @Override
-    public Map<String, Verdict> checks() {
-        ScenarioWatch asked = watch;
-        LiveTestbed testbed = live;
-        return asked == null
-                ? Map.of()
-                : testbed.ask(job -> asked.verdicts(
-                                Duration.ofNanos(testbed.overview().timeNs()), job))
-                        .join();
+    /** Returns the latest run that has started. */
+    Run live() {
+        return run;
     }
 
-    @Override
-    public Optional<String> again(long seed) {
-        next.set(current.from(seed));
-        return Optional.empty();
+    PeersNetwork peers() {
+        return (PeersNetwork) run.network();
+    }
+
+    /** Returns an overview that is built now. */
+    Overview fresh() {
+        Run current = run;
+        return current.ask(() -> {
+                    current.watch();
+                    return ((PeersNetwork) current.network()).overview();
+                })
+                .join();
     }
 
     @Override
@@ -205,8 +127,6 @@ final class Testbed implements AutoCloseable, Runs {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (opened.isDone() && !opened.isCompletedExceptionally()) {
-            opened.join().close();
-        }
+        page.close();
     }
 }

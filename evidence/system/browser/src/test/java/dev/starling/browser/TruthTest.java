@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.RunPlan;
-import dev.starling.testbed.web.JobSnapshots;
+import dev.starling.testbed.run.Setup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,9 +77,9 @@ final class TruthTest {
     @Test
     @Tag("chromium") // It tests the reports of an overloaded server.
     void what_goes_by_too_quickly_and_a_speed_that_is_not_reached_are_said() {
-        RunPlan plan = new RunPlan(true, 2, 8, Topology.parse("full"), MainJob.Transport.UDP, List.of());
+        Setup plan = Testbed.setup(/* simulated= */ true, 2, 8, "full", MainJob.Transport.UDP);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(plan, JobSnapshots::new, /* observationsMax= */ 32)) {
+                Testbed testbed = Testbed.of(plan, /* observations= */ 32)) {
             Page page = ViewsTest.open(chromium, testbed);
             ViewsTest.obey(testbed, "speed 1000000");
             Chromium.sees(

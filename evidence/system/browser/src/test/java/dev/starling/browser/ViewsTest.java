@@ -3,18 +3,18 @@ package dev.starling.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.SnapshotResult;
-import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.RunPlan;
 import dev.starling.testbed.observe.Observation;
-import dev.starling.testbed.web.JobSnapshots;
-import dev.starling.testbed.web.SnapshotSource;
+import dev.starling.testbed.run.Setup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,8 @@ final class ViewsTest {
             Chromium.sees(page, "#hover", "peer 3");
             page.mouse().click(x, y);
             page.waitForSelector("#peer:has-text('Peer 3')");
-            MainJob.Row row = testbed.live().ask(job -> job.row(3)).join();
+            MainJob.Row row =
+                    testbed.live().ask(() -> testbed.peers().job().row(3)).join();
             Chromium.sees(page, "#peer", row.id(), row.address(), row.natType());
             page.click("#peer summary");
             Chromium.sees(page, "#peer details", "net.socket.sent");
@@ -146,28 +147,24 @@ final class ViewsTest {
 
     @Test
     void a_snapshot_shows_states_channels_and_what_is_wrong_with_it() {
-        List<SnapshotSource.PeerState> states = new ArrayList<>();
-        for (int peer = 0; peer < 6; peer++) {
-            states.add(
-                    new SnapshotSource.PeerState(peer, 4_000_000_000L + peer * 30_000_000L, "tokens", 10, peer == 5));
-        }
-        SnapshotSource.Snapshot snapshot = new SnapshotSource.Snapshot(
-                "7",
-                0,
-                4_000_000_000L,
-                4_300_000_000L,
-                true,
-                true,
-                false,
-                61,
-                60,
-                states,
-                List.of(new SnapshotSource.ChannelState(0, 1, 2, 0)),
-                List.of("peer 9: gone"));
-        RunPlan file = new RunPlan(true, 2, 6, Topology.parse("ring"), MainJob.Transport.UDP, List.of());
+        String states = IntStream.range(0, 6)
+                .mapToObj(peer -> "[" + peer + "," + (4_000_000_000L + peer * 30_000_000L) + ",\"tokens\",10,"
+                        + (peer == 5) + "]")
+                .collect(Collectors.joining(","));
+        String snapshots = """
+                {"snapshots":[{"id":"7","initiator":0,"startNs":4000000000,"endNs":4300000000,"complete":true,"consistent":true,
+                "conserved":false,"expected":61,"found":60,"processes":[%s],"channels":[[0,1,2,0]],"missing":["peer 9: gone"]}]}
+                """.formatted(states);
+        Setup file = Testbed.setup(/* simulated= */ true, 2, 6, "ring", MainJob.Transport.UDP);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(file, live -> () -> List.of(snapshot))) {
+                Testbed testbed = Testbed.of(file)) {
             Page page = open(chromium, testbed);
+            page.route(
+                    "**/api/snapshots",
+                    route -> route.fulfill(new Route.FulfillOptions()
+                            .setContentType("application/json")
+                            .setBody(snapshots)));
+            page.reload();
             page.click("#tab-snapshots");
             page.waitForSelector("#sn-detail .verdicts");
             Chromium.sees(
@@ -191,12 +188,12 @@ final class ViewsTest {
 
     @Test
     void a_snapshot_that_was_taken_is_shown_as_it_was() {
-        RunPlan file = new RunPlan(true, 2, 8, Topology.parse("ring"), MainJob.Transport.TCP, List.of());
+        Setup file = Testbed.setup(/* simulated= */ true, 2, 8, "ring", MainJob.Transport.TCP);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(file, JobSnapshots::new)) {
+                Testbed testbed = Testbed.of(file)) {
             Page page = open(chromium, testbed);
             obey(testbed, "snapshot 3");
-            SnapshotResult taken = testbed.live().snapshots().getFirst().result();
+            SnapshotResult taken = testbed.peers().snapshots().getFirst().result();
             page.click("#tab-snapshots");
             page.waitForSelector("#sn-detail .verdicts");
             Chromium.sees(page, "#sn-detail", "✓ consistent", "✓ conserved");
@@ -250,7 +247,7 @@ final class ViewsTest {
         int delivered = 0;
         for (int i = 0; i < 200 && shown.intValue() != delivered; i++) {
             page.waitForTimeout(100);
-            delivered = testbed.live().overview().summary().delivered();
+            delivered = testbed.peers().overview().summary().delivered();
             shown = (Number) page.evaluate(
                     "() => [...starling.store.items.values()].reduce((sum, item) => sum + item.delivered, 0)");
         }

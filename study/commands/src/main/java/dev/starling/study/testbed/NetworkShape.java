@@ -5,6 +5,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Parser;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.live.PeersProtocol;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that describe the peers of the default test and of {@code testbed compare}. */
@@ -19,9 +21,10 @@ final class NetworkShape {
             names = "--topology",
             paramLabel = "SHAPE",
             converter = TopologyConverter.class,
-            description = "How the peers are linked: full (every pair), line, ring or"
-                    + " random:K (each peer opens K random links). Default: full.")
-    Topology topology = Topology.parse("full");
+            description =
+                    "How the peers are linked: full (every pair), line, ring or"
+                            + " random:K (each peer opens K random links). Default: full up to 32 peers, and random:3 for more.")
+    private @Nullable Topology topology;
 
     @Option(
             names = "--transport",
@@ -51,9 +54,9 @@ final class NetworkShape {
         }
     }
 
-    /** Fails if this process may not open the sockets of this many real peers. */
-    void requireOpenFiles() {
-        OpenFileLimit.require(TestbedCommand.sockets(transport, peers, topology), "a testbed of " + peers + " peers");
+    /** Returns the protocol of the default test. */
+    PeersProtocol protocol() {
+        return PeersProtocol.forTest(transport, topology == null ? PeersProtocol.topologyFor(peers) : topology, peers);
     }
 
     static final class TopologyConverter implements Parser<Topology>, Audited {

@@ -5,11 +5,16 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Parser;
 import dev.starling.cli.frame.Range;
 import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlayProtocol;
 import dev.starling.testbed.overlay.OverlaySettings;
 import dev.starling.testbed.overlay.OverlaySettings.GnutellaVersion;
 import dev.starling.testbed.overlay.Victims;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Scenario.Cue;
+import dev.starling.testbed.run.Setup;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -17,7 +22,7 @@ import picocli.CommandLine.Option;
 final class OverlayOptions {
     /** The testbed options that do not apply to overlays. */
     private static final List<String> OTHERS =
-            List.of("--topology", "--transport", "--record", "--trace", "--otlp", "--zipkin", "--trace-rate");
+            List.of("--topology", "--transport", "--trace", "--otlp", "--zipkin", "--trace-rate");
 
     private static final List<String> OWN = List.of("--kill", "--kill-at", "--rounds", "--gnutella");
     private static final int ROUNDS_MAX = 1_000_000;
@@ -79,57 +84,38 @@ final class OverlayOptions {
         }
     }
 
-    /**
-     * A validated overlay run.
-     *
-     * @param killAt the round before which peers are killed; 1 with {@code once}
-     * @param rounds the number of rounds, or 0 to run until stopped
-     * @param page the web page's port, −1 for the default, or empty for no page
-     */
-    record Run(
-            OverlaySettings settings,
-            Optional<Victims> kill,
-            int killAt,
-            int rounds,
-            boolean once,
-            Optional<Integer> page) {
-        boolean simulated() {
-            return settings.listenHost().equals("0.0.0.0");
-        }
-    }
-
-    /**
-     * Validates the options and returns the run, or empty without {@code --overlay}.
-     *
-     * @param port the web page's port, −1 if it was not given, or empty for no page
-     */
-    Optional<Run> check(
-            CliCommand command, int peers, long seed, boolean simulated, boolean once, Optional<Integer> port) {
-
-        List<String> given = command.given();
-        if (overlay == null) {
-            for (String option : OWN) {
-                if (given.contains(option)) {
-                    throw command.usage(option + " requires --overlay, such as --overlay gossip");
-                }
-            }
-            return Optional.empty();
-        }
-        for (String option : OTHERS) {
-            if (given.contains(option)) {
-                throw command.usage(option + " cannot be combined with --overlay; leave out one of them");
+    /** Returns whether {@code --overlay} is given, and refuses the options that do not go with that. */
+    boolean isSelected(CliCommand command) {
+        for (String option : overlay == null ? OWN : OTHERS) {
+            if (command.given().contains(option)) {
+                throw command.usage(option
+                        + (overlay == null
+                                ? " requires --overlay, such as --overlay gossip"
+                                : " cannot be combined with --overlay; leave out one of them"));
             }
         }
-        OverlaySettings settings = settings(command, overlay, peers, seed);
-        Optional<Victims> victims = victims(command, settings);
-        // A simulated run ends almost at once, so it gets a page only with an explicit port.
-        Optional<Integer> page = port.filter(number -> !once && (!simulated || number >= 0));
-        int most = rounds(command, given, simulated && page.isEmpty(), once);
-        killAt(command, given, most, once);
-        return Optional.of(new Run(simulated ? settings.simulated() : settings, victims, killAt, most, once, page));
+        return overlay != null;
     }
 
-    private OverlaySettings settings(CliCommand command, OverlayKind kind, int peers, long seed) {
+    /** Validates the options, and returns the scenario of the selected overlay. Its end is at 0 rounds if the rounds have no limit. */
+    Scenario scenario(CliCommand command, int peers, long seed, boolean simulated, boolean once, boolean interactive) {
+        OverlayKind kind = Objects.requireNonNull(overlay);
+        checkOverlay(command, kind, peers);
+        int most = rounds(command, command.given(), /* simulated= */ !interactive, once);
+        killAt(command, command.given(), most, once);
+        List<Scenario.Step> steps = new ArrayList<>();
+        if (kill != null) {
+            steps.add(new Scenario.Step(Cue.afterRounds(killAt - 1), "kill " + kill));
+        }
+        if (once) {
+            steps.add(new Scenario.Step(Cue.AT_ONCE, OverlayProtocol.COMPLETE_ROUND));
+        }
+        Setup setup = new Setup(new OverlayProtocol(kind, gnutella), peers, seed, simulated);
+        return new Scenario(
+                "", "", setup, Scenario.Mode.TEST, steps, Scenario.Goal.at(Cue.afterRounds(once ? 0 : most)));
+    }
+
+    private void checkOverlay(CliCommand command, OverlayKind kind, int peers) {
         if (kind != OverlayKind.GNUTELLA && command.given().contains("--gnutella")) {
             throw command.usage(
                     "--gnutella cannot be combined with --overlay " + kind + "; it applies only to --overlay gnutella");
@@ -138,20 +124,18 @@ final class OverlayOptions {
             throw command.usage("--peers takes " + OverlaySettings.PEERS_MIN + " to " + OverlaySettings.PEERS_MAX
                     + " with --overlay, not " + peers);
         }
-        return OverlaySettings.of(kind, peers, seed).version(gnutella);
+        if (kill != null) {
+            checkVictims(command, kill, kind, peers);
+        }
     }
 
-    private Optional<Victims> victims(CliCommand command, OverlaySettings settings) {
-        if (kill == null) {
-            return Optional.empty();
-        }
+    private static void checkVictims(CliCommand command, String kill, OverlayKind kind, int peers) {
         Victims victims;
         try {
             victims = Victims.parse(kill);
         } catch (IllegalArgumentException e) {
             throw command.usage("--kill " + e.getMessage());
         }
-        OverlayKind kind = settings.kind();
         switch (victims) {
             case Victims.Server v -> {
                 if (kind != OverlayKind.NAPSTER) {
@@ -166,19 +150,18 @@ final class OverlayOptions {
                 }
             }
             case Victims.Share v -> {
-                if (settings.peers() - Math.round(v.share() * settings.peers()) < 2) {
-                    throw command.usage("--kill " + kill + " leaves fewer than two of " + settings.peers()
+                if (peers - Math.round(v.share() * peers) < 2) {
+                    throw command.usage("--kill " + kill + " leaves fewer than two of " + peers
                             + " peers; kill fewer, or raise --peers");
                 }
             }
             case Victims.One v -> {
-                if (v.peer() >= settings.peers()) {
-                    throw command.usage("--kill " + kill + ": there is no such peer; the peers are numbered 0 to "
-                            + (settings.peers() - 1));
+                if (v.peer() >= peers) {
+                    throw command.usage(
+                            "--kill " + kill + ": there is no such peer; the peers are numbered 0 to " + (peers - 1));
                 }
             }
         }
-        return Optional.of(victims);
     }
 
     private int rounds(CliCommand command, List<String> given, boolean simulated, boolean once) {
@@ -203,12 +186,12 @@ final class OverlayOptions {
     }
 
     /** Validates the values that are given, and returns whether they select an overlay. */
-    boolean checkValues(CliCommand command, int peers, long seed) {
+    boolean checkValues(CliCommand command, int peers) {
         int most = rounds(command, command.given(), /* simulated= */ false, /* once= */ false);
         if (overlay == null) {
             return false;
         }
-        victims(command, settings(command, overlay, peers, seed));
+        checkOverlay(command, overlay, peers);
         killAt(command, command.given(), most, /* once= */ false);
         return true;
     }

@@ -4,20 +4,27 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
 import dev.starling.internal.host.platform.Platform;
+import dev.starling.testbed.web.PageServer;
+import dev.starling.testbed.web.Runs;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Leads the user to a testbed's page: prints its address, and opens a browser once on an interactive desktop. */
-final class PageAnnouncer {
-    private record Page(String url, Supplier<String> launchUrl) {}
+/** Serves a testbed's page and leads the user to it: prints its address, and opens a browser once on an interactive desktop. */
+final class PageAnnouncer implements AutoCloseable {
+    /** If a run takes longer than this to start, the user gets the page at once, which shows the progress. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final Shell shell;
     private final Console console;
     private boolean opensBrowser;
-    private @Nullable Page page;
+    private boolean announced;
+    private @Nullable PageServer page;
+    private @Nullable PageUrlFile urlFile;
 
     PageAnnouncer(Shell shell, Console console, boolean browserAllowed) {
         this.shell = shell;
@@ -29,21 +36,38 @@ final class PageAnnouncer {
                 && Platform.current().hasDesktop(shell.environment());
     }
 
-    /**
-     * Records that the page is being served, and reports it at once in JSON output.
-     *
-     * @param launchUrl creates a URL without the token, for the browser's command line
-     */
-    void served(String url, Supplier<String> launchUrl) {
-        page = new Page(url, launchUrl);
+    /** Starts serving, and reports that at once in JSON output. Without its page, the testbed still runs. */
+    synchronized void serve(int port, Runs runs) {
+        PageServer opened;
+        try {
+            opened = PageServer.open(port, runs);
+        } catch (IOException e) {
+            console.note("cannot serve the web page: " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any free port");
+            return;
+        }
+        page = opened;
+        urlFile = PageUrlFile.write(opened.url());
+        if (port < 0 && opened.port() != PageServer.PORT) {
+            console.note("port " + PageServer.PORT + " is taken, so the page is at " + opened.port());
+        }
         if (console.json()) {
-            console.out().lineNow(new PageEvent(url));
+            console.out().lineNow(new PageEvent(opened.url()));
+        }
+        CompletableFuture.delayedExecutor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(this::announceEarly);
+    }
+
+    private synchronized void announceEarly() {
+        if (!announced) {
+            announce();
         }
     }
 
     /** Prints the address, if there is a page. */
-    void announce() {
-        Page served = page;
+    synchronized void announce() {
+        announced = true;
+        PageServer served = page;
         if (served == null) {
             return;
         }
@@ -55,12 +79,12 @@ final class PageAnnouncer {
     }
 
     /** The address has a line without the command's name, so that it fits into 80 columns. */
-    private void print(String sentence, Page served) {
-        console.note(List.of(sentence, "page: " + served.url));
+    private void print(String sentence, PageServer served) {
+        console.note(List.of(sentence, "page: " + served.url()));
     }
 
-    private void openBrowser(Page served) {
-        ProcessBuilder builder = new ProcessBuilder(Platform.current().browserCommand(served.launchUrl.get()))
+    private void openBrowser(PageServer served) {
+        ProcessBuilder builder = new ProcessBuilder(Platform.current().browserCommand(served.newLaunchUrl()))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         builder.environment().putAll(shell.environment());
@@ -78,6 +102,15 @@ final class PageAnnouncer {
                 print("cannot open a browser (" + e.getMessage() + "); open this address", served);
             }
         });
+    }
+
+    @Override
+    public synchronized void close() {
+        announced = true;
+        if (page != null && urlFile != null) {
+            urlFile.close();
+            page.close();
+        }
     }
 
     record PageEvent(String url) implements JsonEvent {}

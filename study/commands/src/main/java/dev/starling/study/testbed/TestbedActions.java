@@ -5,6 +5,8 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.OptionTraits;
+import dev.starling.testbed.live.PeersProtocol;
+import dev.starling.testbed.run.Setup;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +78,7 @@ final class TestbedActions {
             if (file.isEmpty()) {
                 throw usage("run needs a scenario: a YAML file, or a name from starling testbed scenarios");
             }
-            return new TestbedScenarios(shell(), console, simulated, record).run(file, seed);
+            return new TestbedScenarios(shell(), console).run(file, simulated, seed, record);
         }
     }
 
@@ -101,7 +103,7 @@ final class TestbedActions {
             if (file.isEmpty()) {
                 throw usage("replay needs a file that --record has written");
             }
-            return new TestbedScenarios(shell(), console, /* simulated= */ false, null).replay(file);
+            return new TestbedScenarios(shell(), console).replay(file);
         }
     }
 
@@ -135,10 +137,11 @@ final class TestbedActions {
         @Override
         public int run(Console console) {
             // The table [testbed] may name a number of peers that suits only its simulated runs.
-            network.checkPeers(this, TestbedCommand.PEERS_MAX, " in a comparison, which starts real peers");
-            network.requireOpenFiles();
+            network.checkPeers(this, PeersProtocol.REAL_PEERS_MAX, " in a comparison, which starts real peers");
+            Setup setup = new Setup(network.protocol(), network.peers, network.seed, /* simulated= */ false);
+            TestbedRunner.requireFeasible(setup);
             return new TestbedComparison(shell(), console)
-                    .run(network.peers, network.transport, network.topology, network.seed);
+                    .run(network.protocol().jobSettings(setup));
         }
     }
 

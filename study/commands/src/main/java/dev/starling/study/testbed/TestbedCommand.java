@@ -4,32 +4,13 @@ import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonEvent;
-import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.profile.OptionTraits;
-import dev.starling.peer.World;
-import dev.starling.testbed.JobTraces;
-import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.Control;
-import dev.starling.testbed.live.ControlAnswer;
-import dev.starling.testbed.live.LiveTestbed;
-import dev.starling.testbed.observe.ObservationLog;
-import dev.starling.testbed.observe.Watch;
-import dev.starling.testbed.scenario.Recording;
-import dev.starling.testbed.scenario.ScenarioRun;
+import dev.starling.testbed.live.PeersProtocol;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Setup;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.function.Supplier;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,13 +67,6 @@ import picocli.CommandLine.Parameters;
             "  starling testbed trace"
         })
 public final class TestbedCommand extends CliCommand {
-    /** The maximum number of peers on real sockets. */
-    static final int PEERS_MAX = 1000;
-
-    private static final int SIMULATED_PEERS_MAX = 10_000;
-    private static final int OBSERVATIONS_MAX = 200_000;
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
-
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -143,9 +117,6 @@ public final class TestbedCommand extends CliCommand {
                     "Do not open the web page in a browser. None is opened with --json or --once, without a terminal, or without a desktop.")
     private boolean noBrowser;
 
-    /** Whether an exporter has lost spans in any run. A later run that the page starts does not undo that. */
-    private boolean spansLost;
-
     public TestbedCommand(Shell shell) {
         super(shell);
     }
@@ -162,7 +133,7 @@ public final class TestbedCommand extends CliCommand {
 
     @Override
     public void checkValues() {
-        if (!overlays.checkValues(this, network.peers, network.seed)) {
+        if (!overlays.checkValues(this, network.peers)) {
             checkMainJob();
         }
     }
@@ -170,7 +141,7 @@ public final class TestbedCommand extends CliCommand {
     private void checkMainJob() {
         network.checkPeers(
                 this,
-                simulated ? SIMULATED_PEERS_MAX : PEERS_MAX,
+                simulated ? PeersProtocol.SIMULATED_PEERS_MAX : PeersProtocol.REAL_PEERS_MAX,
                 simulated ? "" : ", or up to 10000 with --simulated");
         tracing.check(this, record);
     }
@@ -180,197 +151,25 @@ public final class TestbedCommand extends CliCommand {
         if (!action.isEmpty()) {
             throw usage("there is no action \"" + action + "\"" + subcommands().suggestionFor(action));
         }
-        Optional<OverlayOptions.Run> overlay = overlays.check(
-                this, network.peers, network.seed, simulated, once, noPage ? Optional.empty() : Optional.of(port));
-        if (overlay.isPresent()) {
-            return new TestbedOverlay(shell(), console, overlay.get()).run(announcer(console));
+        OptionalInt page = noPage || once ? OptionalInt.empty() : OptionalInt.of(port);
+        boolean interactive = !once;
+        Scenario scenario;
+        if (overlays.isSelected(this)) {
+            // A simulated overlay ends almost at once, unless an explicit port asks for its page.
+            interactive &= !simulated || page.orElse(-1) >= 0;
+            scenario = overlays.scenario(this, network.peers, network.seed, simulated, once, interactive);
+        } else {
+            checkMainJob();
+            scenario = Scenario.test(new Setup(
+                    network.protocol(), network.peers, network.seed, simulated, Setup.Links.DEFAULT, tracing.rate()));
         }
-        return mainJob(console);
+        TestbedRunner runner = new TestbedRunner(shell(), console, record, tracing);
+        return interactive
+                ? runner.runInteractively(
+                        scenario,
+                        page,
+                        !noBrowser,
+                        /* endsWithScenario= */ scenario.goal().end().rounds() > 0)
+                : runner.runToEnd(scenario);
     }
-
-    private PageAnnouncer announcer(Console console) {
-        return new PageAnnouncer(shell(), console, !noBrowser);
-    }
-
-    private int mainJob(Console console) {
-        checkMainJob();
-        if (!simulated) {
-            network.requireOpenFiles();
-        }
-        Recording first = Recording.beginning(
-                simulated,
-                new MainJob.Settings(
-                        network.transport,
-                        network.peers,
-                        network.topology,
-                        simulated ? "0.0.0.0" : "127.0.0.1",
-                        network.seed,
-                        START_TIMEOUT));
-        StopSignal stop = shell().handleSignals();
-        Progress progress = new Progress(shell(), console.json());
-        PageAnnouncer announcer = announcer(console);
-        try (TestbedPage page = TestbedPage.of(console, announcer, !once && !noPage, port)) {
-            TestbedConsole typed = new TestbedConsole(shell(), console, announcer, progress, stop);
-            int exitCode = ExitCode.DONE;
-            for (Optional<Recording> next = Optional.of(first); next.isPresent(); next = page.next()) {
-                exitCode = run(console, next.get(), stop, progress, page, typed);
-                if (page.wantsNext()) {
-                    stopWritingFiles(console);
-                }
-                if (new StageRunner(console, stop, progress).runRequested(page, typed)) {
-                    exitCode = ExitCode.DONE;
-                }
-            }
-            return spansLost ? ExitCode.FAILED : exitCode;
-        } finally {
-            progress.clear();
-        }
-    }
-
-    /** Stops writing the recording and trace files, which the next run would overwrite. */
-    private void stopWritingFiles(Console console) {
-        if (record != null) {
-            console.note(record + " contains the run so far; to save runs that the page starts, use its Share button");
-            record = null;
-        }
-        tracing.endFile()
-                .ifPresent(file -> console.note(file + " contains the spans so far; later spans are not written"));
-    }
-
-    /** Estimates the sockets: two per peer for UDP, or one listener per peer and two per link for streams. */
-    static long sockets(MainJob.Transport transport, int peers, Topology topology) {
-        return transport == MainJob.Transport.UDP
-                ? 2L * peers
-                : peers + 2L * topology.edges(peers, new SplittableRandom(1)).size();
-    }
-
-    private int run(
-            Console console,
-            Recording file,
-            StopSignal stop,
-            Progress progress,
-            TestbedPage page,
-            TestbedConsole typed) {
-        ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
-        page.watch(log);
-        double traceRate = page.traceRate(tracing.rate());
-        MainJob.Settings settings = file.settings();
-        try (World world = open(console, file);
-                RecordingFile recording = RecordingFile.open(record);
-                JobTraces traces = tracing.open(shell(), world, file.seed(), traceRate);
-                MainJob job = MainJob.of(
-                        world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log);
-                // The traces end before the peers close, which would otherwise appear in them as failures.
-                SpanLossReport losses = new SpanLossReport(traces, tracing.sendsToServers(), console)) {
-            recording.head(
-                    Recording.withTraceRate(Recording.head(file.simulated(), settings, file.links()), traceRate));
-            Duration began = world.elapsed();
-            boolean started = job.start();
-            tracing.beginFile();
-            if (!started) {
-                console.note("not all peers were ready and linked after "
-                        + world.elapsed().minus(began).toSeconds() + " s; continuing with the other peers");
-            }
-            print(console, started, world, file);
-            page.begins(file);
-            LiveTestbed testbed =
-                    new LiveTestbed(world, job, log, 1, recording.and(page::record)).checking(stop::check);
-            page.show(testbed, file, traces);
-            int received = page.isFresh() ? firstRound(testbed, console) : 0;
-            print(console, job, received);
-            MainJob.Summary summary = job.summary();
-            boolean played = !page.isFresh();
-            if (!played) {
-                List<String> problems = new ArrayList<>(job.problems(summary));
-                // A single round ends here, so its summary can say whether its spans have arrived.
-                List<String> lost = once ? losses.end() : List.of();
-                problems.addAll(lost);
-                summary(console, summary, problems, summary.ok() && lost.isEmpty());
-            }
-            if (!once) {
-                page.direct(testbed, file, world, job, started);
-                try {
-                    typed.run(testbed, page::wantsNext);
-                } catch (StopSignal.Stopped byHand) {
-                    recording.line(Recording.end(world));
-                    throw byHand;
-                }
-            }
-            recording.line(Recording.end(world));
-            spansLost |= !losses.finish();
-            return (played || summary.ok()) && started ? ExitCode.DONE : ExitCode.FAILED;
-        }
-    }
-
-    private void print(Console console, MainJob job, int received) {
-        if (!console.json()) {
-            // On a terminal, the table would push the rest off the screen, and the user can type "status".
-            if (once || !shell().outIsTerminal()) {
-                PeerTable.print(console, job.table(), shell().outIsTerminal());
-            }
-        } else if (!once) {
-            console.out().lineNow(new PublishedEvent(0, received));
-        }
-    }
-
-    /** Pings, publishes and takes a snapshot. Returns the number of peers that received the message. */
-    private static int firstRound(LiveTestbed testbed, Console console) {
-        step(testbed, new Control.PingAround(), console);
-        ControlAnswer published = step(testbed, new Control.Publish(0, "hello from peer 0"), console);
-        if (testbed.whyNoSnapshot().isEmpty()) {
-            step(testbed, new Control.Snapshot(0), console);
-        }
-        return published.fields().get("received") instanceof Integer received ? received : 0;
-    }
-
-    private static ControlAnswer step(LiveTestbed testbed, Control control, Console console) {
-        ControlAnswer answer = testbed.obey(control);
-        if (!answer.ok()) {
-            console.note(answer.text());
-        }
-        return answer;
-    }
-
-    private World open(Console console, Recording file) {
-        return file.simulated()
-                ? ScenarioRun.world(file.seed(), file.links())
-                : shell().worlds().open(console::note);
-    }
-
-    private static void print(Console console, boolean started, World world, Recording file) {
-        if (console.json()) {
-            console.out()
-                    .lineNow(new StartedEvent(
-                            world.name(), file.peers(), file.topology().toString(), started));
-        }
-    }
-
-    static void summary(Console console, MainJob.Summary summary, List<String> problems) {
-        summary(console, summary, problems, summary.ok());
-    }
-
-    private static void summary(Console console, MainJob.Summary summary, List<String> problems, boolean ok) {
-
-        TextStyle paint = console.paint();
-        Supplier<String> text = () -> String.format(
-                Locale.ROOT,
-                "%s world, %s: %d peers, %d links%s; pings %d of %d answered%s; %d published, %d delivered%s: %s",
-                summary.world(),
-                summary.transport(),
-                summary.peers(),
-                summary.links(),
-                summary.linksMissing() == 0 ? "" : ", " + summary.linksMissing() + " missing",
-                summary.pingsAnswered(),
-                summary.pingsSent(),
-                summary.pingsAnswered() == 0 ? "" : String.format(Locale.ROOT, ", median %.2f ms", summary.rttMsP50()),
-                summary.published(),
-                summary.delivered(),
-                TestbedSummaryFormatter.inShort(summary.snapshot()),
-                TestbedSummaryFormatter.verdict(paint, problems));
-        console.result(() -> TestbedSummaryFormatter.json(summary, problems, ok), text);
-    }
-
-    record PublishedEvent(int from, int received) implements JsonEvent {}
-
-    record StartedEvent(String world, int peers, String topology, boolean linked) implements JsonEvent {}
 }

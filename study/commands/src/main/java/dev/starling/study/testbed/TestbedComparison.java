@@ -8,10 +8,8 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
 import dev.starling.testbed.compare.WorldComparison;
 import dev.starling.testbed.compare.WorldRun;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +18,6 @@ import java.util.function.IntToDoubleFunction;
 
 /** {@code starling testbed compare}. */
 final class TestbedComparison {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final int PUBLICATIONS = 60;
 
     private final Shell shell;
@@ -31,10 +28,9 @@ final class TestbedComparison {
         this.console = console;
     }
 
-    int run(int peers, MainJob.Transport transport, Topology topology, long seed) {
+    int run(MainJob.Settings settings) {
         StopSignal stop = shell.handleSignals();
         Progress progress = new Progress(shell, console.json());
-        MainJob.Settings settings = new MainJob.Settings(transport, peers, topology, "127.0.0.1", seed, START_TIMEOUT);
         try (World world = shell.worlds().open(console::note)) {
             WorldComparison comparison = WorldComparison.run(world, settings, PUBLICATIONS, (step, done, of) -> {
                 stop.check();

@@ -9,8 +9,6 @@ import dev.starling.internal.core.util.Excerpt;
 import dev.starling.internal.core.util.Ports;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.store.disk.FileProblems;
-import dev.starling.peer.World;
-import dev.starling.testbed.JobTraces;
 import dev.starling.testbed.trace.JsonLinesExporter;
 import dev.starling.testbed.trace.OtlpExporter;
 import dev.starling.testbed.trace.SpanSink;
@@ -74,7 +72,7 @@ final class TraceOptions {
      *
      * @throws CommandFailed if the file cannot be written
      */
-    JobTraces open(Shell shell, World world, long seed, double share) {
+    List<SpanSink> open(Shell shell) {
         Map<String, String> headers = otlp == null ? Map.of() : headers(shell.variable("OTEL_EXPORTER_OTLP_HEADERS"));
         List<SpanSink> sinks = new ArrayList<>();
         if (file != null) {
@@ -91,7 +89,7 @@ final class TraceOptions {
         if (zipkin != null) {
             sinks.add(new ZipkinExporter(URI.create(zipkin)));
         }
-        return JobTraces.of(world, seed, share, sinks);
+        return sinks;
     }
 
     /** Discards the spans of an earlier run once this one has started, because it may write none. */
@@ -117,6 +115,7 @@ final class TraceOptions {
     Optional<Path> endFile() {
         Optional<Path> last = Optional.ofNullable(file);
         file = null;
+        opened = null;
         return last;
     }
 

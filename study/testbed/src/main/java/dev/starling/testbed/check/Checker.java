@@ -1,6 +1,7 @@
 package dev.starling.testbed.check;
 
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.run.Verdict;
 
 /** Checks one invariant. It is used by one thread at a time. */
 public interface Checker {

@@ -3,6 +3,7 @@ package dev.starling.testbed.check;
 import dev.starling.internal.core.text.Shares;
 import dev.starling.internal.core.text.Times;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.run.Verdict;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 package dev.starling.testbed.check;
 
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.run.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

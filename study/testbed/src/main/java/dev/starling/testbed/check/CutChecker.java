@@ -1,9 +1,11 @@
 package dev.starling.testbed.check;
 
-import dev.starling.testbed.live.Control;
-import dev.starling.testbed.live.ControlText;
+import dev.starling.testbed.Control;
+import dev.starling.testbed.ControlText;
 import dev.starling.testbed.observe.Cuts;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.run.Pace;
+import dev.starling.testbed.run.Verdict;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +25,7 @@ final class CutChecker implements Checker {
     public void saw(Observation observation) {
         sentDuringCut |= observation instanceof Observation.Sent && !cuts.none();
         // A cut takes effect when its command completes, and a heal when its command starts.
-        if (observation instanceof Observation.Obeyed done && done.ok()) {
+        if (observation instanceof Observation.Obeyed done && done.ok() && !Pace.concerns(done.command())) {
             cut(ControlText.parse(done.command()));
         } else if (observation instanceof Observation.Asked asked) {
             heal(ControlText.parse(asked.command()));

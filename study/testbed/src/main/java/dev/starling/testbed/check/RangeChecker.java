@@ -1,5 +1,6 @@
 package dev.starling.testbed.check;
 
+import dev.starling.testbed.run.Verdict;
 import java.util.function.ToDoubleFunction;
 
 /** Checks that a metric of the final state is within bounds. */

@@ -37,6 +37,9 @@ public record Scene(List<Node> nodes, List<Link> links, List<Group> groups, List
         }
     }
 
+    /** An entry of the legend, which says what nodes of this tone and shape stand for. */
+    public record Key(Tone tone, Shape shape, String text) {}
+
     /** A line through these nodes. */
     public record Link(List<String> path, Tone tone) {}
 

@@ -1,26 +1,24 @@
 package dev.starling.testbed.live;
 
-import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.Control;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.run.Answer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Executes control commands on a thread that may block. */
+/** Executes the commands to a {@link MainJob}, on threads that may block. */
 final class ControlExecutor {
     private static final int SNAPSHOTS_MAX = 20;
 
     private final ArrayDeque<TakenSnapshot> snapshots = new ArrayDeque<>();
-    private final IdentityHashMap<TakenSnapshot, List<Integer>> peersAtSnapshot = new IdentityHashMap<>();
     private final World world;
     private final MainJob job;
 
@@ -29,15 +27,7 @@ final class ControlExecutor {
         this.job = job;
     }
 
-    ControlAnswer execute(Control control) {
-        try {
-            return dispatch(control);
-        } catch (IllegalArgumentException | PeerException e) {
-            return ControlAnswer.refused(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private ControlAnswer dispatch(Control control) {
+    Answer execute(Control control) {
         return switch (control) {
             case Control.PingAround() -> pingAround();
             case Control.Ping(int from, int to) -> ping(from, to);
@@ -45,21 +35,21 @@ final class ControlExecutor {
             case Control.Snapshot(int initiator) -> snapshot(initiator < 0 ? first() : initiator);
             case Control.Add() -> {
                 int number = job.add();
-                yield answer("added", Map.of("peer", number), "added peer " + number);
+                yield Answer.of("added", Map.of("peer", number), "added peer " + number);
             }
             case Control.Kill(int peer) -> kill(peer);
             case Control.Cut(int one, int other) -> {
                 job.cut(one, other);
-                yield answer("cut", pair(one, other), "cut the link between " + one + " and " + other);
+                yield Answer.of("cut", pair(one, other), "cut the link between " + one + " and " + other);
             }
             case Control.Heal(int one, int other) -> {
                 job.heal(one, other);
-                yield answer("healed", pair(one, other), "healed the link between " + one + " and " + other);
+                yield Answer.of("healed", pair(one, other), "healed the link between " + one + " and " + other);
             }
             case Control.HealAll() -> {
                 job.healAll();
                 int missing = job.summary().linksMissing();
-                yield answer(
+                yield Answer.of(
                         "healed",
                         Map.of("linksMissing", missing),
                         "healed all cuts and partitions"
@@ -67,16 +57,15 @@ final class ControlExecutor {
             }
             case Control.Partition(List<List<Integer>> parts) -> {
                 job.partition(parts);
-                yield answer("partitioned", Map.of("parts", parts.size()), "partitioned");
+                yield Answer.of("partitioned", Map.of("parts", parts.size()), "partitioned");
             }
             case Control.Shape(Topology topology) -> shape(topology);
             case Control.Loss(double share) -> {
                 simulated().loss(share);
-                yield answer("loss", Map.of("share", share), String.format(Locale.ROOT, "loss %.3g %%", share * 100));
+                yield Answer.of(
+                        "loss", Map.of("share", share), String.format(Locale.ROOT, "loss %.3g %%", share * 100));
             }
             case Control.LatencyRange(Duration min, Duration max) -> latency(min, max);
-            case Control.OfTime time ->
-                throw new IllegalStateException("a time command must be executed by the driving thread: " + time);
         };
     }
 
@@ -92,25 +81,25 @@ final class ControlExecutor {
         return job.numbers().getFirst();
     }
 
-    private ControlAnswer pingAround() {
+    private Answer pingAround() {
         if (job.numbers().size() < 2) {
             throw new IllegalArgumentException("ping needs at least two peers; start one with the command add");
         }
         job.pingAround();
         MainJob.Summary summary = job.summary();
-        return answer(
+        return Answer.of(
                 "pinged",
                 Map.of("sent", summary.pingsSent(), "answered", summary.pingsAnswered()),
                 "pings answered so far: " + summary.pingsAnswered() + " of " + summary.pingsSent());
     }
 
-    private ControlAnswer ping(int from, int to) {
+    private Answer ping(int from, int to) {
         Optional<Duration> rtt = job.ping(from, to);
         Map<String, Object> fields = pair(from, to);
         double ms = rtt.map(time -> time.toNanos() / 1e6).orElse(Double.NaN);
         fields.put("answered", rtt.isPresent());
         fields.put("rttMs", ms);
-        return answer(
+        return Answer.of(
                 "ping",
                 fields,
                 rtt.isPresent()
@@ -118,35 +107,28 @@ final class ControlExecutor {
                         : from + " -> " + to + ": no response within 5 s");
     }
 
-    private ControlAnswer publish(int from, String text) {
+    private Answer publish(int from, String text) {
         MainJob.Delivery delivery = job.deliver(from, text);
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("from", from);
-        fields.put("received", delivery.received());
-        return answer("published", fields, "received by " + delivery.received() + " of " + delivery.of());
+        Map<String, Object> fields = Answer.fieldsOf("from", from, "received", delivery.received());
+        return Answer.of("published", fields, "received by " + delivery.received() + " of " + delivery.of());
     }
 
-    private ControlAnswer snapshot(int initiator) {
+    private Answer snapshot(int initiator) {
         List<Integer> there = job.numbers();
         Optional<SnapshotResult> taken = job.snapshot(initiator);
         if (taken.isEmpty()) {
             throw new IllegalArgumentException(job.whyNoSnapshot()
                     .orElse("no snapshot: it did not finish in time; if links are cut, type heal and try again"));
         }
-        remember(new TakenSnapshot(initiator, taken.get()), there);
+        remember(new TakenSnapshot(initiator, taken.get(), there));
         return SnapshotAnswer.of(initiator, taken.get(), there.size());
     }
 
-    private synchronized void remember(TakenSnapshot taken, List<Integer> there) {
+    private synchronized void remember(TakenSnapshot taken) {
         snapshots.addFirst(taken);
-        peersAtSnapshot.put(taken, there);
         if (snapshots.size() > SNAPSHOTS_MAX) {
-            peersAtSnapshot.remove(snapshots.removeLast());
+            snapshots.removeLast();
         }
-    }
-
-    synchronized List<Integer> thereAt(TakenSnapshot taken) {
-        return peersAtSnapshot.getOrDefault(taken, List.of());
     }
 
     /** Returns the most recent snapshots, newest first. */
@@ -154,46 +136,35 @@ final class ControlExecutor {
         return List.copyOf(snapshots);
     }
 
-    private ControlAnswer kill(int peer) {
+    private Answer kill(int peer) {
         if (job.numbers().contains(peer) && job.numbers().size() <= 2) {
             throw new IllegalArgumentException(
                     "at least two peers must remain; start another with the command add first");
         }
         job.kill(peer);
-        return answer(
+        return Answer.of(
                 "killed", Map.of("peer", peer), peer < 0 ? "killed bootstrap node " + -peer : "killed peer " + peer);
     }
 
-    private ControlAnswer shape(Topology topology) {
+    private Answer shape(Topology topology) {
         job.shape(topology);
         int links = job.links().size();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topology", topology.toString());
-        fields.put("links", links);
+        Map<String, Object> fields = Answer.fieldsOf("topology", topology.toString(), "links", links);
         boolean datagrams = job.summary().transport().equals(MainJob.Transport.UDP.toString());
-        return answer(
+        return Answer.of(
                 "topology",
                 fields,
                 "changing the topology to " + topology + "; " + links + " links are up"
                         + (datagrams ? "; messages may be slow for a minute, until the old neighbours time out" : ""));
     }
 
-    private ControlAnswer latency(Duration min, Duration max) {
+    private Answer latency(Duration min, Duration max) {
         simulated().latency(min, max);
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("minMs", min.toNanos() / 1e6);
-        fields.put("maxMs", max.toNanos() / 1e6);
-        return answer("latency", fields, "one-way latency from " + min.toMillis() + " to " + max.toMillis() + " ms");
+        Map<String, Object> fields = Answer.fieldsOf("minMs", min.toNanos() / 1e6, "maxMs", max.toNanos() / 1e6);
+        return Answer.of("latency", fields, "one-way latency from " + min.toMillis() + " to " + max.toMillis() + " ms");
     }
 
     private static Map<String, Object> pair(int one, int other) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("from", one);
-        fields.put("to", other);
-        return fields;
-    }
-
-    static ControlAnswer answer(String event, Map<String, Object> fields, String text) {
-        return new ControlAnswer(true, event, fields, text);
+        return Answer.fieldsOf("from", one, "to", other);
     }
 }

@@ -2,6 +2,7 @@ package dev.starling.testbed.live;
 
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.run.Pace;
 import java.util.List;
 import java.util.Map;
 
@@ -17,18 +18,10 @@ import java.util.Map;
  */
 public record Overview(
         long timeNs,
-        Clock clock,
+        Pace.State clock,
         List<MainJob.Row> peers,
         List<Topology.Edge> links,
         List<String> cut,
         Map<String, Long> drops,
         MainJob.Summary summary,
-        Conditions conditions) {
-
-    /**
-     * The state of the clock.
-     *
-     * @param speed the virtual seconds per real second; infinite for maximum speed, and 1 on real sockets
-     */
-    public record Clock(boolean simulated, boolean paused, double speed) {}
-}
+        Conditions conditions) {}

@@ -2,6 +2,7 @@ package dev.starling.testbed.live;
 
 import dev.starling.overlay.snapshot.SnapshotReport;
 import dev.starling.testbed.SnapshotResult;
+import dev.starling.testbed.run.Answer;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -17,7 +18,7 @@ final class SnapshotAnswer {
      *
      * @param peers the number of running peers
      */
-    static ControlAnswer of(int initiator, SnapshotResult result, int peers) {
+    static Answer of(int initiator, SnapshotResult result, int peers) {
         SnapshotReport report = result.report();
         double ms = (report.endedNs() - report.startedNs()) / 1e6;
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -33,7 +34,7 @@ final class SnapshotAnswer {
         fields.put("last", last(report));
         fields.put("missing", missing(report));
         fields.put("violations", result.violations());
-        return ControlExecutor.answer("snapshot", fields, text(result, ms, peers));
+        return Answer.of("snapshot", fields, text(result, ms, peers));
     }
 
     private static String text(SnapshotResult result, double ms, int peers) {

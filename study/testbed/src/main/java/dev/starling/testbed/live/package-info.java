@@ -1,7 +1,6 @@
 /**
- * An interactive testbed. {@link dev.starling.testbed.live.Control} defines its commands, with one text form for the
- * terminal, the web UI, scenarios and recordings. {@link dev.starling.testbed.live.LiveTestbed} drives it in either
- * world, and {@link dev.starling.testbed.live.Overview} is the status that readers see.
+ * The testbed's default network: peers that are linked in a topology, and that ping, publish and take snapshots over libp2p or the Stream
+ * Relay Protocol. {@link dev.starling.testbed.live.PeersNetwork} connects a {@link dev.starling.testbed.MainJob} to a run.
  */
 @NullMarked
 package dev.starling.testbed.live;

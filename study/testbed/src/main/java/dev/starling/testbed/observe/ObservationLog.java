@@ -35,21 +35,26 @@ public final class ObservationLog implements Watch {
     /**
      * Creates an empty log.
      *
-     * @param capacity the number of observations retained, at least 1
+     * @param capacity the number of observations retained; with 0, the peers are not observed at all
      */
     public ObservationLog(int capacity) {
-        if (capacity < 1) {
-            throw new IllegalArgumentException("a log's capacity must be at least 1 observation, not " + capacity);
-        }
         ring = new Observation[capacity];
         loads = new CarriedItem[capacity / 2 + 1];
     }
 
     @Override
     public synchronized void saw(Observation observation) {
+        if (!on()) {
+            return;
+        }
         ring[(int) (count++ % ring.length)] = observation;
         seeds.saw(observation);
         followers.forEach(follower -> follower.saw(observation));
+    }
+
+    @Override
+    public boolean on() {
+        return ring.length > 0;
     }
 
     @Override

@@ -1,20 +1,11 @@
 package dev.starling.testbed.overlay;
 
-import dev.starling.testbed.live.Control;
-import dev.starling.testbed.live.ControlText;
+import dev.starling.testbed.Control;
+import dev.starling.testbed.ControlText;
 import java.util.List;
 
 /** A command to a running overlay. Its text form is used in the terminal, the web UI and scenario files. */
 public sealed interface OverlayControl {
-    /** The syntax and description of each command. */
-    List<String> FORMS = List.of(
-            "kill WHOM        server, root, a share such as 30%, or a peer's number",
-            "join [N]         one more peer, or N",
-            "partition PARTS  halves as 50%, or parts as 0-4 | 5-9; gossipsub and kademlia",
-            "heal             ends the partition",
-            "hostile N        add N peers that eclipse a key (kademlia) or forward nothing (gossipsub)",
-            "overlay NAME     restart the same number of peers with another overlay");
-
     /** The maximum number of peers that one command can add. */
     int MANY = 100;
 

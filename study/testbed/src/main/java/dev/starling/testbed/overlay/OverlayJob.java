@@ -5,6 +5,7 @@ import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobClock;
 import dev.starling.testbed.Progress;
+import dev.starling.testbed.run.Throttle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +25,8 @@ public final class OverlayJob implements AutoCloseable {
     private static final Duration STEP = Duration.ofMillis(20);
     private static final int AT_ONCE = 10;
     private static final int PEERS_LEFT_MIN = 2;
-    private static final long PAINTED_NS = 100_000_000;
-    private static final int PAINTING = 20;
     /** Each repair of Plumtree's tree takes 0.6 s, and one message may need several in a row. */
     private static final int LATE_ROUNDS_MAX = 4;
-
-    private static final long PAUSE_NS_MAX = 2_000_000_000L;
 
     private final World world;
     private final JobClock clock;
@@ -45,7 +42,7 @@ public final class OverlayJob implements AutoCloseable {
     private final List<String> events = new ArrayList<>();
 
     private @Nullable Onlooker onlooker;
-    private long paintNs = System.nanoTime();
+    private final Throttle painting = new Throttle();
 
     private record Killing(String what, int round) {}
 
@@ -128,7 +125,7 @@ public final class OverlayJob implements AutoCloseable {
         while (!done.getAsBoolean()) {
             end.progress(progress.getAsLong());
             checking.run();
-            paint();
+            paint(/* urgent= */ false);
             Duration left = end.left();
             if (!left.isPositive()) {
                 return done.getAsBoolean();
@@ -185,8 +182,7 @@ public final class OverlayJob implements AutoCloseable {
         events.clear();
         rounds.add(round);
         if (onlooker != null) {
-            onlooker.lookups(net.lookups());
-            onlooker.roundIsOver(beganMs, picture());
+            onlooker.roundEnded(beganMs, picture(), net.lookups());
         }
         return round;
     }
@@ -313,24 +309,16 @@ public final class OverlayJob implements AutoCloseable {
         onlooker = to;
     }
 
-    private void paint() {
+    void paint(boolean urgent) {
         Onlooker present = onlooker;
-        long beganNs = System.nanoTime();
-        if (present == null || beganNs < paintNs || !present.isThere()) {
-            return;
+        if (present != null && (urgent || present.hasViewer())) {
+            painting.run(urgent, () -> present.show(picture(), net.lookups()));
         }
-        present.lookups(net.lookups());
-        present.sees(picture());
-        long endedNs = System.nanoTime();
-        paintNs = endedNs + pauseNs(endedNs - beganNs);
     }
 
-    /**
-     * Returns the interval until the next picture. It is capped, so that one picture delayed by busy peers does not
-     * freeze the web UI.
-     */
-    static long pauseNs(long tookNs) {
-        return Math.clamp(PAINTING * tookNs, PAINTED_NS, Math.max(PAUSE_NS_MAX, tookNs));
+    /** Returns the number of the peer that has joined last. */
+    int newestPeer() {
+        return net.alive().last();
     }
 
     /** Returns the current picture. */

@@ -50,6 +50,11 @@ public record OverlaySettings(
             };
         }
 
+        @Override
+        public String toString() {
+            return this == V0_4 ? "0.4" : "0.6";
+        }
+
         Role role(int number) {
             return switch (this) {
                 case V0_4 -> Role.SERVENT;

@@ -1,17 +1,23 @@
 package dev.starling.testbed.scenario;
 
-import dev.starling.peer.World;
-import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.Control;
-import dev.starling.testbed.live.ControlText;
-import dev.starling.testbed.live.Moment;
-import dev.starling.testbed.live.RunPlan;
+import dev.starling.testbed.demo.DemoKind;
+import dev.starling.testbed.live.PeersProtocol;
+import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlayProtocol;
+import dev.starling.testbed.overlay.OverlaySettings;
+import dev.starling.testbed.run.Pace;
+import dev.starling.testbed.run.Protocol;
+import dev.starling.testbed.run.Run;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Scenario.Cue;
+import dev.starling.testbed.run.Scenario.Step;
+import dev.starling.testbed.run.Setup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.JsonNode;
@@ -19,197 +25,94 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A recorded run: its settings, its timed commands and its end. A replay in the simulator is exact, which the trace
- * hash confirms. The file consists of JSON lines: a header, one line per command, and an end line if the run ended
- * cleanly.
- *
- * @param banks whether peers continuously transferred tokens
- * @param links the initial latency, loss and NATs
- * @param controls the commands in order, with the world time at which each started
- * @param lasted the world time at the end, or zero if the end line is missing
- * @param traceHash the simulator's final trace hash, or an empty string
+ * The file format of a recorded run. It consists of JSON lines: a header with the {@link Setup}, a line for each command with the time at
+ * which it began, and an end line with the time and the trace hash. The end line is missing if the run was killed.
  */
-public record Recording(
-        boolean simulated,
-        MainJob.Transport transport,
-        int peers,
-        Topology topology,
-        long seed,
-        Duration patience,
-        boolean banks,
-        Scenario.Links links,
-        List<Moment> controls,
-        Duration lasted,
-        String traceHash) {
+public final class Recording {
     private static final int VERSION = 1;
+
     /** Enough for one command per second for eleven days. */
-    private static final int CONTROLS_MAX = 1_000_000;
+    private static final int COMMANDS_MAX = 1_000_000;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** Copies the list of commands. */
-    public Recording {
-        controls = List.copyOf(controls);
-    }
+    private Recording() {}
 
     /** Returns the header line. */
-    public static String head(boolean simulated, MainJob.Settings settings, Scenario.Links links) {
+    public static String head(Setup setup) {
+        Protocol protocol = setup.protocol();
+        Setup.Links links = setup.links();
         ObjectNode node = JSON.createObjectNode();
-        node.put("starling", "recording").put("version", VERSION);
-        node.put("world", simulated ? "simulated" : "real");
-        node.put("transport", settings.transport().toString()).put("peers", settings.peers());
-        node.put("topology", settings.topology().toString()).put("seed", settings.seed());
-        node.put("patienceMs", settings.patience().toMillis()).put("banks", settings.banks());
+        node.put("starling", "recording")
+                .put("version", VERSION)
+                .put("world", setup.simulated() ? "simulated" : "real");
+        node.put(protocol.kind().key(), protocol.label())
+                .put("peers", setup.peers())
+                .put("seed", setup.seed());
+        protocol.settings().forEach(node::putPOJO);
         node.put("latencyMinUs", links.latencyMin().toNanos() / 1000);
         node.put("latencyMaxUs", links.latencyMax().toNanos() / 1000);
         node.put("loss", links.loss()).put("nat", links.nat()).put("bitsPerSecond", links.bitsPerSecond());
-        return node.toString();
+        return node.put("traceRate", setup.traceRate()).toString();
     }
 
-    /**
-     * Adds the trace sampling rate to a header or a whole recording. A replay needs it, because sampled traces are
-     * propagated on the streams.
-     */
-    public static String withTraceRate(String text, double rate) {
-        return rate == 1 ? text : text.replaceFirst("}", ",\"traceRate\":" + rate + "}");
-    }
-
-    /**
-     * Returns the trace sampling rate of a recording.
-     *
-     * @throws IllegalArgumentException if the rate is not between 0 and 1
-     */
-    public static double traceRate(List<String> lines) {
-        JsonNode rate = node(lines, 0).path("traceRate");
-        if (!rate.isMissingNode() && !(rate.isNumber() && rate.asDouble() >= 0 && rate.asDouble() <= 1)) {
-            throw new IllegalArgumentException("the recording's traceRate must be from 0 to 1, not " + rate);
-        }
-        return rate.asDouble(1);
-    }
-
-    /** Returns the line for a command. */
-    public static String line(Duration at, Control control) {
+    /** Returns the line of a command. */
+    public static String line(Run.Moment command) {
         return JSON.createObjectNode()
-                .put("atNs", at.toNanos())
-                .put("do", ControlText.format(control))
+                .put("atNs", command.at().toNanos())
+                .put("do", command.line())
                 .toString();
     }
 
-    /** Returns the end line for a run in this world. */
-    public static String end(World world) {
-        return end(world.elapsed(), world instanceof SimulatedWorld simulated ? simulated.traceHash() : "");
-    }
-
-    /**
-     * Returns the end line.
-     *
-     * @param traceHash the trace hash, or an empty string
-     */
-    public static String end(Duration at, String traceHash) {
+    /** Returns the end line for the present state of a run. It is for the thread that drives the run. */
+    public static String end(Run run) {
         return JSON.createObjectNode()
-                .put("endNs", at.toNanos())
-                .put("traceHash", traceHash)
+                .put("endNs", run.elapsed().toNanos())
+                .put("traceHash", run.traceHash())
                 .toString();
     }
 
-    /** Returns the text of a run that is still in progress, without an end line. */
-    public static String text(boolean simulated, MainJob.Settings settings, List<Moment> controls) {
-        return text(simulated, settings, Scenario.Links.DEFAULT, controls);
-    }
-
-    /** Returns the text of a run in progress that started with these link conditions. */
-    public static String text(
-            boolean simulated, MainJob.Settings settings, Scenario.Links links, List<Moment> controls) {
-        StringBuilder text = new StringBuilder();
-        text.append(head(simulated, settings, links)).append('\n');
-        controls.forEach(
-                moment -> text.append(line(moment.at(), moment.control())).append('\n'));
-        return text.toString();
-    }
-
-    /** Returns a recording with these settings, default links and no commands. */
-    public static Recording beginning(boolean simulated, MainJob.Settings settings) {
-        return new Recording(
-                simulated,
-                settings.transport(),
-                settings.peers(),
-                settings.topology(),
-                settings.seed(),
-                settings.patience(),
-                settings.banks(),
-                Scenario.Links.DEFAULT,
-                List.of(),
-                Duration.ZERO,
-                "");
-    }
-
-    /** Returns a simulated recording with a scenario's initial settings and no commands. */
-    public static Recording beginning(Scenario scenario) {
-        MainJob.Settings settings = scenario.settings(true);
-        return new Recording(
-                true,
-                settings.transport(),
-                settings.peers(),
-                settings.topology(),
-                settings.seed(),
-                settings.patience(),
-                settings.banks(),
-                scenario.links(),
-                List.of(),
-                Duration.ZERO,
-                "");
-    }
-
-    /** Returns a copy with another seed and no commands. */
-    public Recording from(long otherSeed) {
-        return new Recording(
-                simulated, transport, peers, topology, otherSeed, patience, banks, links, List.of(), Duration.ZERO, "");
-    }
-
-    /** Returns a copy with another transport and no commands. */
-    public Recording withTransport(MainJob.Transport other) {
-        return new Recording(
-                simulated, other, peers, topology, seed, patience, banks, links, List.of(), Duration.ZERO, "");
-    }
-
-    /** Returns the settings and commands as a plan, which omits link conditions such as loss. */
-    public RunPlan plan() {
-        return new RunPlan(simulated, seed, peers, topology, transport, controls);
+    /** Returns the recording of a run so far, which has no end if the run has not retained all commands. It is for the driving thread. */
+    public static String of(Run run) {
+        List<Run.Moment> commands = run.commands();
+        StringBuilder text = new StringBuilder(head(run.setup())).append('\n');
+        commands.forEach(command -> text.append(line(command)).append('\n'));
+        return commands.size() < Run.RECORDED_MAX ? text + end(run) + "\n" : text.toString();
     }
 
     /**
-     * Parses a recording.
+     * Parses a recording into the scenario that replays it.
      *
      * @throws IllegalArgumentException if it is invalid, naming the line and the problem
      */
-    public static Recording parse(List<String> lines) {
+    public static Scenario parse(List<String> lines) {
         if (lines.isEmpty()) {
             throw new IllegalArgumentException("the recording is empty; make one with starling testbed --record FILE");
         }
-        List<Moment> moments = new ArrayList<>();
-        Duration lasted = Duration.ZERO;
-        String hash = "";
+        Setup setup = setup(node(lines, 0));
+        List<Step> steps = new ArrayList<>();
+        Scenario.Goal goal = Scenario.Goal.at(Cue.AT_ONCE);
         for (int i = 1; i < lines.size(); i++) {
-            if (lines.get(i).isBlank()) {
-                continue;
-            }
             JsonNode node = node(lines, i);
             if (node.has("endNs")) {
-                lasted = Duration.ofNanos(node.get("endNs").asLong());
-                hash = node.path("traceHash").asString("");
-            } else {
-                add(moments, moment(node, i), i);
+                Cue end = Cue.after(Duration.ofNanos(node.get("endNs").asLong(0)));
+                goal = new Scenario.Goal(
+                        end,
+                        /* whole= */ false,
+                        Map.of(),
+                        node.path("traceHash").asString(""));
+            } else if (!lines.get(i).isBlank()) {
+                add(steps, step(node, i, setup), i);
             }
         }
-        return of(node(lines, 0), moments, lasted, hash);
+        // The times of the other commands already reflect the pauses and speeds that a recording contains.
+        steps.removeIf(step -> Pace.concerns(step.line()));
+        return new Scenario("", "", setup, Scenario.Mode.REPLAY, steps, goal);
     }
 
-    /**
-     * Removes the last line if it is truncated, for example by a full disk or a power failure. The preceding lines are
-     * still a valid recording.
-     */
+    /** Removes the last line if it is truncated, for example by a full disk. The preceding lines are still a valid recording. */
     public static List<String> whole(List<String> lines) {
         int last = lines.size() - 1;
         while (last > 0 && lines.get(last).isBlank()) {
@@ -226,18 +129,19 @@ public record Recording(
         }
     }
 
-    private static void add(List<Moment> moments, Moment next, int index) {
-        Duration before = moments.isEmpty() ? Duration.ZERO : moments.getLast().at();
-        if (next.at().compareTo(before) < 0) {
+    private static void add(List<Step> steps, Step next, int index) {
+        Duration before =
+                steps.isEmpty() ? Duration.ZERO : steps.getLast().cue().time();
+        if (next.cue().time().compareTo(before) < 0) {
             throw new IllegalArgumentException("line " + (index + 1) + " of the recording is at "
-                    + next.at().toNanos() + " ns, before " + before.toNanos()
+                    + next.cue().time().toNanos() + " ns, before " + before.toNanos()
                     + " ns: the lines must be in order of time");
         }
-        if (moments.size() == CONTROLS_MAX) {
+        if (steps.size() == COMMANDS_MAX) {
             throw new IllegalArgumentException(
-                    "a recording may have at most " + CONTROLS_MAX + " commands; record a shorter run");
+                    "a recording may have at most " + COMMANDS_MAX + " commands; record a shorter run");
         }
-        moments.add(next);
+        steps.add(next);
     }
 
     private static JsonNode node(List<String> lines, int index) {
@@ -249,67 +153,62 @@ public record Recording(
         }
     }
 
-    private static Moment moment(JsonNode node, int index) {
+    private static Step step(JsonNode node, int index, Setup setup) {
         if (!node.path("atNs").isIntegralNumber() || !node.path("do").isString()) {
             throw new IllegalArgumentException(
                     "line " + (index + 1) + " of the recording needs the fields \"atNs\" and \"do\", not " + node);
         }
         try {
-            return new Moment(
-                    Duration.ofNanos(node.get("atNs").asLong()),
-                    ControlText.parse(node.get("do").asString()));
+            return new Step(
+                    Cue.after(Duration.ofNanos(node.get("atNs").asLong(0))),
+                    setup.normalize(node.get("do").asString()));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("line " + (index + 1) + " of the recording: " + e.getMessage(), e);
         }
     }
 
-    private static Recording of(JsonNode head, List<Moment> moments, Duration lasted, String hash) {
+    private static Setup setup(JsonNode head) {
         if (!head.path("starling").asString("").equals("recording")
                 || head.path("version").asInt(0) != VERSION) {
             throw new IllegalArgumentException(
                     "line 1 is not the header of a recording of version " + VERSION + ", made by --record: " + head);
         }
-        int peers = head.path("peers").asInt(0);
-        if (peers < 2 || peers > 10_000) {
-            throw new IllegalArgumentException("the recording must have 2 to 10000 peers, not " + peers);
+        JsonNode rate = head.path("traceRate");
+        if (!rate.isMissingNode() && !(rate.isNumber() && rate.asDouble() >= 0 && rate.asDouble() <= 1)) {
+            throw new IllegalArgumentException("the recording's traceRate must be from 0 to 1, not " + rate);
         }
-        Scenario.Links links = new Scenario.Links(
+        Protocol protocol = protocol(head);
+        Setup.Links links = new Setup.Links(
                 Duration.ofNanos(head.path("latencyMinUs").asLong(20_000) * 1000),
                 Duration.ofNanos(head.path("latencyMaxUs").asLong(120_000) * 1000),
                 head.path("loss").asDouble(0),
                 head.path("nat").asString("none"),
                 head.path("bitsPerSecond").asLong(0));
-        return new Recording(
-                head.path("world").asString("").equals("simulated"),
-                MainJob.Transport.parse(head.path("transport").asString("")),
-                peers,
-                Topology.parse(head.path("topology").asString("")),
+        return new Setup(
+                protocol,
+                ScenarioFile.number(head, "peers", 0, 2, PeersProtocol.SIMULATED_PEERS_MAX),
                 head.path("seed").asLong(1),
-                Duration.ofMillis(head.path("patienceMs").asLong(30_000)),
-                head.path("banks").asBoolean(true),
+                head.path("world").asString("").equals("simulated") || protocol.kind() == Protocol.Kind.DEMO,
                 links,
-                moments,
-                lasted,
-                hash);
+                rate.asDouble(1));
     }
 
-    /** Returns the settings for the job. */
-    public MainJob.Settings settings() {
-        return new MainJob.Settings(
-                transport, peers, topology, simulated ? "0.0.0.0" : "127.0.0.1", seed, patience, banks);
-    }
-
-    @Override
-    public String toString() {
-        return String.format(
-                Locale.ROOT,
-                "%s world, %s, %d peers, topology %s, seed %d, %d controls, %.3f s",
-                simulated ? "simulated" : "real",
-                transport,
-                peers,
-                topology,
-                seed,
-                controls.size(),
-                lasted.toNanos() / 1e9);
+    private static Protocol protocol(JsonNode head) {
+        Protocol.Kind kind = ScenarioFile.kindOf(head);
+        String label = head.path(kind.key()).asString("");
+        return switch (kind) {
+            case PEERS ->
+                new PeersProtocol(
+                        MainJob.Transport.parse(label),
+                        Topology.parse(head.path("topology").asString("")),
+                        Duration.ofMillis(head.path("patienceMs").asLong(30_000)),
+                        head.path("banks").asBoolean(true));
+            case OVERLAY ->
+                new OverlayProtocol(
+                        OverlayKind.parse(label),
+                        OverlaySettings.GnutellaVersion.parse(
+                                head.path("gnutella").asString("0.4")));
+            case DEMO -> DemoKind.parse(label);
+        };
     }
 }

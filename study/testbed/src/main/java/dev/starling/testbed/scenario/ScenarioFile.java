@@ -3,18 +3,30 @@ package dev.starling.testbed.scenario;
 import dev.starling.internal.core.text.Shares;
 import dev.starling.internal.core.text.Times;
 import dev.starling.sim.NatProfile;
+import dev.starling.testbed.ControlText;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.check.Checks;
-import dev.starling.testbed.live.ControlText;
+import dev.starling.testbed.demo.DemoKind;
+import dev.starling.testbed.live.PeersProtocol;
+import dev.starling.testbed.overlay.OverlayChecks;
+import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlayProtocol;
+import dev.starling.testbed.overlay.OverlaySettings;
+import dev.starling.testbed.run.Pace;
+import dev.starling.testbed.run.Protocol;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Scenario.Cue;
+import dev.starling.testbed.run.Scenario.Step;
+import dev.starling.testbed.run.Setup;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -33,21 +45,9 @@ public final class ScenarioFile {
     private static final int CHARACTERS_MAX = 1 << 20;
     private static final int SHOWN_MAX = 80;
     private static final long KILOBITS_MAX = 1_000_000_000;
-    private static final Set<String> KEYS = Set.of(
-            "name",
-            "about",
-            "world",
-            "transport",
-            "peers",
-            "topology",
-            "seed",
-            "patience",
-            "whole",
-            "lasts",
-            "links",
-            "event",
-            "checks",
-            "lesson");
+    private static final int EVENTS_MAX = 10_000;
+    private static final int ROUNDS_MAX = 1000;
+    private static final List<String> VIEWS = List.of("network", "spacetime", "traces", "snapshots", "charts");
     private static final Set<String> LINK_KEYS = Set.of("latency", "loss", "nat", "kbit-per-second");
 
     private static final YAMLMapper YAML = YAMLMapper.builder(new YAMLAnchorReplayingFactory())
@@ -63,28 +63,139 @@ public final class ScenarioFile {
      */
     public static Scenario parse(String text) {
         JsonNode root = root(text);
-        rejectUnknownKeys(root, KEYS, "");
-        List<Scenario.Event> events = events(root);
-        Duration last = events.isEmpty() ? Duration.ZERO : events.getLast().at();
+        Protocol.Kind kind = kindOf(root);
+        rejectUnknownKeys(root, keys(kind), "");
+        String name = text(root, "name", null);
+        List<JsonNode> events = list(root, "event", "- " + exampleEvent(kind));
+        if (events.size() > EVENTS_MAX) {
+            throw new IllegalArgumentException(
+                    "a scenario may have at most " + EVENTS_MAX + " events, not " + events.size());
+        }
+        Setup setup = setup(kind, root, events);
+        int rounds = kind == Protocol.Kind.OVERLAY ? number(root, "rounds", 10, 1, ROUNDS_MAX) : 0;
+        List<Step> steps = new ArrayList<>();
+        events.forEach(event -> steps.add(step(event, steps.size() + 1, setup, rounds)));
+        steps.sort(Comparator.comparing((Step step) -> step.cue().time())
+                .thenComparingInt(step -> step.cue().rounds()));
+        Cue end = kind == Protocol.Kind.PEERS ? Cue.after(lasts(root, steps)) : Cue.afterRounds(rounds);
         return new Scenario(
-                text(root, "name", null),
+                name,
                 text(root, "about", ""),
-                world(root) || !root.path("links").isEmpty(),
-                MainJob.Transport.parse(text(root, "transport", "tcp")),
-                peers(root),
-                Topology.parse(text(root, "topology", "full")),
-                integer(root, "seed", 1),
-                duration(root, "", "patience", "5s"),
-                flag(root, "whole", true),
-                links(root.path("links")),
-                events,
-                root.has("lasts") ? duration(root, "", "lasts", null) : last.plusSeconds(2),
-                checks(root.path("checks")),
-                flag(root, "lesson", false));
+                setup,
+                flag(root, "lesson", kind == Protocol.Kind.DEMO) ? Scenario.Mode.LESSON : Scenario.Mode.SCRIPT,
+                steps,
+                new Scenario.Goal(end, flag(root, "whole", true), checks(kind, root.path("checks")), ""));
     }
 
-    /** Parses a file into a tree, before its kind of scenario is known. */
-    static JsonNode root(String text) {
+    /** Returns the kind of protocol that a scenario, or the header of a recording, names. */
+    static Protocol.Kind kindOf(JsonNode root) {
+        return Arrays.stream(Protocol.Kind.values())
+                .filter(kind -> kind != Protocol.Kind.PEERS && root.has(kind.key()))
+                .findFirst()
+                .orElse(Protocol.Kind.PEERS);
+    }
+
+    private static Set<String> keys(Protocol.Kind kind) {
+        String own = switch (kind) {
+            case PEERS -> "world peers checks lesson topology patience whole lasts links";
+            case OVERLAY -> "world peers checks lesson rounds";
+            case DEMO -> "";
+        };
+        return Set.of(
+                ("name about seed event " + kind.key() + " " + own).strip().split(" ", -1));
+    }
+
+    private static String exampleEvent(Protocol.Kind kind) {
+        return switch (kind) {
+            case PEERS -> "{at: 1s, do: kill 0}";
+            case OVERLAY -> "{round: 3, do: kill 30%}";
+            case DEMO -> "{do: stun}";
+        };
+    }
+
+    private static Setup setup(Protocol.Kind kind, JsonNode root, List<JsonNode> events) {
+        long seed = integer(root, "seed", 1);
+        return switch (kind) {
+            case PEERS -> {
+                // The tokens cause traffic, so they move only if a snapshot is going to record them.
+                boolean banks = events.stream()
+                        .anyMatch(event -> text(event, "do", null).strip().startsWith("snapshot"));
+                Protocol protocol = new PeersProtocol(
+                        MainJob.Transport.parse(text(root, "transport", "tcp")),
+                        Topology.parse(text(root, "topology", "full")),
+                        duration(root, "", "patience", "5s"),
+                        banks);
+                int peers = number(root, "peers", 20, 2, PeersProtocol.SIMULATED_PEERS_MAX);
+                yield new Setup(
+                        protocol,
+                        peers,
+                        seed,
+                        world(root) || !root.path("links").isEmpty(),
+                        links(root.path("links")),
+                        1);
+            }
+            case OVERLAY ->
+                new Setup(
+                        new OverlayProtocol(OverlayKind.parse(text(root, "overlay", null))),
+                        number(root, "peers", 20, OverlaySettings.PEERS_MIN, OverlaySettings.PEERS_MAX),
+                        seed,
+                        world(root));
+            case DEMO -> {
+                DemoKind demo = DemoKind.parse(text(root, "demo", null));
+                yield new Setup(demo, demo.peers(), seed, /* simulated= */ true);
+            }
+        };
+    }
+
+    private static Step step(JsonNode event, int number, Setup setup, int rounds) {
+        Protocol.Kind kind = setup.protocol().kind();
+        String own = switch (kind) {
+            case PEERS -> " at show";
+            case OVERLAY -> " round";
+            case DEMO -> "";
+        };
+        rejectUnknownKeys(event, Set.of(("do expect check say see press" + own).split(" ", -1)), "event.");
+        Cue cue = switch (kind) {
+            case PEERS -> Cue.after(duration(event, "event.", "at", null));
+            case OVERLAY -> Cue.afterRounds(number(event, "round", 0, 1, rounds) - 1);
+            case DEMO -> Cue.AT_ONCE;
+        };
+        String line = setup.normalize(text(event, "do", null));
+        if (!setup.simulated()
+                && (Pace.concerns(line)
+                        || (kind == Protocol.Kind.PEERS
+                                && ControlText.parse(line).simulatedOnly()))) {
+            throw new IllegalArgumentException(
+                    "loss, latency and time can be set in a simulated scenario only; set world: simulated");
+        }
+        String show = text(event, "show", "");
+        if (!show.isEmpty() && !VIEWS.contains(show)) {
+            throw new IllegalArgumentException("there is no view \"" + show + "\"; the views are " + VIEWS);
+        }
+        // A demonstration has no other checks, so each of its steps is one.
+        String check = text(event, "check", kind == Protocol.Kind.DEMO ? line : "");
+        return new Step(
+                cue,
+                line,
+                values(event.path("expect"), "expect", "ok: false"),
+                check.isEmpty() ? "" : number + ". " + check,
+                new Scenario.Captions(text(event, "say", ""), text(event, "see", ""), text(event, "press", ""), show));
+    }
+
+    private static Duration lasts(JsonNode root, List<Step> steps) {
+        return root.has("lasts")
+                ? duration(root, "", "lasts", null)
+                : (steps.isEmpty() ? Duration.ZERO : steps.getLast().cue().time()).plusSeconds(2);
+    }
+
+    private static Map<String, String> checks(Protocol.Kind kind, JsonNode node) {
+        boolean overlay = kind == Protocol.Kind.OVERLAY;
+        Map<String, String> checks = new TreeMap<>(values(node, "checks", overlay ? "reached-at-last: 1" : "parts: 1"));
+        checks.forEach(overlay ? OverlayChecks::require : Checks::of);
+        return checks;
+    }
+
+    private static JsonNode root(String text) {
         if (text.length() > CHARACTERS_MAX) {
             throw new IllegalArgumentException(
                     "a scenario may have at most " + CHARACTERS_MAX + " characters, not " + text.length());
@@ -120,7 +231,7 @@ public final class ScenarioFile {
         return e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
     }
 
-    static void rejectUnknownKeys(JsonNode node, Set<String> keys, String where) {
+    private static void rejectUnknownKeys(JsonNode node, Set<String> keys, String where) {
         for (String key : node.propertyNames()) {
             if (!keys.contains(key)) {
                 throw new IllegalArgumentException(
@@ -129,7 +240,7 @@ public final class ScenarioFile {
         }
     }
 
-    static String text(JsonNode node, String key, @Nullable String otherwise) {
+    private static String text(JsonNode node, String key, @Nullable String otherwise) {
         JsonNode value = node.path(key);
         if (value.isMissingNode() && otherwise != null) {
             return otherwise;
@@ -141,7 +252,7 @@ public final class ScenarioFile {
         return value.asString();
     }
 
-    static long integer(JsonNode node, String key, long otherwise) {
+    private static long integer(JsonNode node, String key, long otherwise) {
         JsonNode value = node.path(key);
         if (value.isMissingNode()) {
             return otherwise;
@@ -153,7 +264,7 @@ public final class ScenarioFile {
         return value.asLong();
     }
 
-    static boolean world(JsonNode root) {
+    private static boolean world(JsonNode root) {
         String world = text(root, "world", "any");
         return switch (world) {
             case "simulated" -> true;
@@ -164,7 +275,7 @@ public final class ScenarioFile {
         };
     }
 
-    static boolean flag(JsonNode root, String key, boolean otherwise) {
+    private static boolean flag(JsonNode root, String key, boolean otherwise) {
         JsonNode node = root.path(key);
         if (!node.isMissingNode() && !node.isBoolean()) {
             throw new IllegalArgumentException("the key \"" + key + "\" must be true or false, not " + node);
@@ -172,18 +283,19 @@ public final class ScenarioFile {
         return node.asBoolean(otherwise);
     }
 
-    private static int peers(JsonNode root) {
-        long peers = integer(root, "peers", 20);
-        if (peers < 2 || peers > 10_000) {
-            throw new IllegalArgumentException("the key \"peers\" must be from 2 to 10000, not " + peers);
+    static int number(JsonNode node, String key, int otherwise, int least, int most) {
+        long number = integer(node, key, otherwise);
+        if (number < least || number > most) {
+            throw new IllegalArgumentException(
+                    "the key \"" + key + "\" must be from " + least + " to " + most + ", not " + number);
         }
-        return (int) peers;
+        return (int) number;
     }
 
-    private static Scenario.Links links(JsonNode node) {
+    private static Setup.Links links(JsonNode node) {
         object(node, "links", "loss: 0.05");
         rejectUnknownKeys(node, LINK_KEYS, "links.");
-        Scenario.Links normal = Scenario.Links.DEFAULT;
+        Setup.Links normal = Setup.Links.DEFAULT;
         JsonNode latency = node.path("latency");
         List<Duration> ends =
                 times(latency.isNumber() ? latency.asString() : text(node, "latency", "20ms 120ms"), "links.latency");
@@ -197,7 +309,7 @@ public final class ScenarioFile {
             throw new IllegalArgumentException(
                     "the key \"links.nat\" must be none, wild-2026, srp-30, mobile or paranoid, not \"" + nat + '"');
         }
-        return new Scenario.Links(
+        return new Setup.Links(
                 ends.getFirst(), ends.getLast(), share(node.path("loss"), normal.loss()), nat, kilobits * 1000);
     }
 
@@ -248,7 +360,7 @@ public final class ScenarioFile {
     }
 
     /** Returns the objects of a list. */
-    static List<JsonNode> list(JsonNode root, String key, String example) {
+    private static List<JsonNode> list(JsonNode root, String key, String example) {
         JsonNode all = root.path(key);
         if (!all.isMissingNode() && !all.isArray()) {
             throw new IllegalArgumentException(
@@ -265,31 +377,8 @@ public final class ScenarioFile {
         return list;
     }
 
-    private static List<Scenario.Event> events(JsonNode root) {
-        List<Scenario.Event> events = new ArrayList<>();
-        for (JsonNode node : list(root, "event", "- {at: 1s, do: kill 0}")) {
-            rejectUnknownKeys(node, Set.of("at", "do", "expect", "say", "see", "press", "show"), "event.");
-            events.add(new Scenario.Event(
-                    duration(node, "event.", "at", null),
-                    ControlText.parse(text(node, "do", null)),
-                    values(node.path("expect"), "expect", "ok: false"),
-                    text(node, "say", ""),
-                    text(node, "see", ""),
-                    text(node, "press", ""),
-                    text(node, "show", "")));
-        }
-        events.sort(Comparator.comparing(Scenario.Event::at));
-        return events;
-    }
-
-    private static SortedMap<String, String> checks(JsonNode node) {
-        SortedMap<String, String> checks = new TreeMap<>(values(node, "checks", "parts: 1"));
-        checks.forEach(Checks::of);
-        return checks;
-    }
-
     /** Returns the scalar values of a mapping, as text. */
-    static Map<String, String> values(JsonNode node, String key, String example) {
+    private static Map<String, String> values(JsonNode node, String key, String example) {
         object(node, key, example);
         Map<String, String> values = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> each : node.properties()) {

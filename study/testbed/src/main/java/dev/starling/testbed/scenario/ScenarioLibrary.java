@@ -1,5 +1,6 @@
 package dev.starling.testbed.scenario;
 
+import dev.starling.testbed.run.Scenario;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,7 @@ import java.util.Optional;
 
 /** The scenarios that are bundled with Starling. */
 public final class ScenarioLibrary {
-    /** The names of the scenarios for the main job. */
+    /** The names, in the order in which they are listed. */
     public static final List<String> NAMES = List.of(
             "ring",
             "split-brain",
@@ -27,21 +28,21 @@ public final class ScenarioLibrary {
             "lesson-halves",
             "lesson-loss",
             "lesson-seeds",
-            "lesson-snapshot");
-
-    /** The names of the overlay scenarios, which {@link OverlayScenario} parses. */
-    public static final List<String> OVERLAYS = List.of(
+            "lesson-snapshot",
             "kademlia-churn",
             "kademlia-partition",
             "kademlia-eclipse",
             "gossipsub-churn",
             "gossipsub-partition",
             "gossipsub-eclipse",
-            "lesson-server");
-
-    /** The names of the lessons on demonstrations, which {@link DemoScenario} parses. */
-    public static final List<String> DEMOS = List.of(
-            "lesson-gnutella", "lesson-gossip", "lesson-tree", "lesson-nat", "lesson-kademlia", "lesson-offline");
+            "lesson-server",
+            "lesson-gnutella",
+            "lesson-gossip",
+            "lesson-tree",
+            "lesson-nat",
+            "lesson-kademlia",
+            "lesson-offline",
+            "lesson-space");
 
     private static final Map<String, String> TITLES = Map.ofEntries(
             Map.entry("lesson-spreading", "How a message spreads"),
@@ -55,7 +56,8 @@ public final class ScenarioLibrary {
             Map.entry("lesson-tree", "Spanning trees"),
             Map.entry("lesson-nat", "NAT traversal"),
             Map.entry("lesson-kademlia", "Kademlia"),
-            Map.entry("lesson-offline", "Offline delivery"));
+            Map.entry("lesson-offline", "Offline delivery"),
+            Map.entry("lesson-space", "Removing a member of a space"));
 
     private ScenarioLibrary() {}
 
@@ -64,16 +66,21 @@ public final class ScenarioLibrary {
         return TITLES.getOrDefault(name, name);
     }
 
-    /** Returns the YAML text of a bundled scenario. */
-    public static Optional<String> text(String name) {
-        if (!NAMES.contains(name) && !OVERLAYS.contains(name) && !DEMOS.contains(name)) {
+    /** Returns all bundled scenarios. */
+    public static List<Scenario> all() {
+        return NAMES.stream().flatMap(name -> named(name).stream()).toList();
+    }
+
+    /** Returns a bundled scenario. */
+    public static Optional<Scenario> named(String name) {
+        if (!NAMES.contains(name)) {
             return Optional.empty();
         }
         try (InputStream in = ScenarioLibrary.class.getResourceAsStream(name + ".yaml")) {
             if (in == null) {
                 throw new IllegalStateException("the scenario " + name + " is not in the jar");
             }
-            return Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            return Optional.of(ScenarioFile.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
         } catch (IOException e) {
             throw new IllegalStateException("cannot read the scenario " + name + " from the jar", e);
         }

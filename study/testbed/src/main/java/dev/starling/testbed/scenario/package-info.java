@@ -1,6 +1,6 @@
 /**
- * Scenarios, which describe peers, timed events and checks in a small file or a value, and recordings of the commands
- * to a testbed, which replay exactly in the simulator.
+ * The files from which a {@link dev.starling.testbed.run.Scenario} is read: YAML files that people write, those that are bundled, and
+ * recordings of earlier runs.
  */
 @NullMarked
 package dev.starling.testbed.scenario;

@@ -17,6 +17,10 @@ final class DemoJson {
         array(json, "frames", () -> frames.forEach(frame -> frame(json, frame)));
     }
 
+    static void legend(JsonGenerator json, List<Scene.Key> keys) {
+        array(json, "legend", () -> keys.forEach(key -> row(json, name(key.tone()), name(key.shape()), key.text())));
+    }
+
     private static void frame(JsonGenerator json, Frame frame) {
         Scene scene = frame.scene();
         json.writeStartObject();

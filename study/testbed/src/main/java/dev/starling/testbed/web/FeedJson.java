@@ -7,11 +7,10 @@ import static dev.starling.testbed.web.JsonBytes.row;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Conditions;
-import dev.starling.testbed.live.ControlText;
-import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
-import dev.starling.testbed.scenario.Scenario;
+import dev.starling.testbed.run.Run;
+import dev.starling.testbed.run.Setup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,27 +35,27 @@ final class FeedJson {
     record LogPosition(int generation, long next, long missed, long sinceNs) {}
 
     /** Encodes the full state. */
-    static byte[] fullState(LogPosition read, Shown shown, Overview now, ObservationTotals ledger) {
+    static byte[] fullState(LogPosition read, Run run, MainJob job, Overview now, ObservationTotals ledger) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "all");
             head(json, read, now);
-            RunInfo info = shown.info();
+            Setup setup = run.setup();
             object(json, "run", () -> {
-                json.writeStringProperty("world", info.world());
-                json.writeNumberProperty("seed", info.seed());
-                json.writeNumberProperty("peers", info.peers());
-                json.writeStringProperty("topology", info.topology());
-                json.writeStringProperty("transport", info.transport());
-                json.writeStringProperty("command", info.command());
-                json.writeBooleanProperty("replayable", shown.runs().file().isPresent());
+                json.writeStringProperty("world", setup.simulated() ? "simulated" : "real");
+                json.writeNumberProperty("seed", setup.seed());
+                json.writeNumberProperty("peers", setup.peers());
                 json.writeStringProperty(
-                        "scenario", shown.runs().scenario().map(Scenario::name).orElse(""));
-                json.writeStringProperty("whyNoSnapshot", shown.testbed().whyNoSnapshot());
+                        "topology", String.valueOf(setup.protocol().settings().get("topology")));
+                json.writeStringProperty("transport", setup.protocol().label());
+                json.writeStringProperty("command", run.scenario().commandLine());
+                json.writeBooleanProperty("replayable", true);
+                json.writeStringProperty("scenario", run.scenario().name());
+                json.writeStringProperty("whyNoSnapshot", job.whyNoSnapshot().orElse(""));
             });
-            array(json, "forms", () -> ControlText.FORMS.forEach(json::writeString));
+            array(json, "forms", () -> setup.helpLines().forEach(json::writeString));
             array(json, "peers", () -> now.peers().forEach(peer -> peer(json, peer)));
             array(json, "links", () -> now.links().forEach(link -> link(json, link)));
-            state(json, now, shown.testbed());
+            state(json, now, job);
             totals(json, ledger);
             array(json, "items", () -> ledger.items.latest().forEach(item -> item(json, item)));
             array(json, "asked", () -> ledger.asked.forEach(control -> asked(json, control)));
@@ -70,14 +69,14 @@ final class FeedJson {
             Overview now,
             ObservationTotals ledger,
             MessageSamples samples,
-            LiveTestbed testbed) {
+            MainJob job) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
             head(json, read, now);
             if (before.timeNs() != now.timeNs() || !before.equals(now)) {
                 peers(json, before, now);
                 links(json, before, now);
-                state(json, now, testbed);
+                state(json, now, job);
             }
             totals(json, ledger);
             array(
@@ -101,7 +100,7 @@ final class FeedJson {
                                     flight.sentNs(),
                                     flight.endNs(),
                                     flight.lost() ? 1 : 0)));
-            json.writeStringProperty("whyNoSnapshot", testbed.whyNoSnapshot());
+            json.writeStringProperty("whyNoSnapshot", job.whyNoSnapshot().orElse(""));
             array(json, "obeyed", () -> samples.obeyed().forEach(done -> asked(json, done)));
             array(json, "begun", () -> samples.begun().forEach(begun -> asked(json, begun)));
         });
@@ -137,8 +136,8 @@ final class FeedJson {
         });
     }
 
-    private static void state(JsonGenerator json, Overview now, LiveTestbed testbed) {
-        List<Topology.Edge> proxied = testbed.proxiedLinks();
+    private static void state(JsonGenerator json, Overview now, MainJob job) {
+        List<Topology.Edge> proxied = job.proxiedLinks();
         array(json, "proxied", () -> {
             if (proxied.size() <= STYLED_LINKS_MAX) {
                 proxied.forEach(link -> link(json, link));

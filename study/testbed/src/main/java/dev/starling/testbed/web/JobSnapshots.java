@@ -6,7 +6,7 @@ import dev.starling.lab.bank.BankState;
 import dev.starling.lab.bank.Transfer;
 import dev.starling.overlay.snapshot.SnapshotReport;
 import dev.starling.testbed.SnapshotResult;
-import dev.starling.testbed.live.LiveTestbed;
+import dev.starling.testbed.live.TakenSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,25 +14,50 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Converts the snapshots of a testbed's banks for the web UI. */
-public final class JobSnapshots implements SnapshotSource {
+public final class JobSnapshots {
+    /**
+     * One snapshot.
+     *
+     * @param complete whether all states and channels were reported
+     * @param consistent whether no message in it was received before it was sent
+     * @param conserved whether the tokens add up
+     * @param expected the expected total; {@code found} is the actual one
+     * @param missing a description of each peer that did not respond, with the reason
+     */
+    public record Snapshot(
+            String id,
+            int initiator,
+            long startNs,
+            long endNs,
+            boolean complete,
+            boolean consistent,
+            boolean conserved,
+            long expected,
+            long found,
+            List<PeerState> processes,
+            List<ChannelState> channels,
+            List<String> missing) {}
+
+    /**
+     * The recorded state of a peer.
+     *
+     * @param cutNs the time of recording, at which the cut crosses the peer's timeline
+     * @param state the state as text
+     * @param amount the peer's tokens
+     * @param late whether it was reported much later than the others
+     */
+    public record PeerState(int peer, long cutNs, String state, long amount, boolean late) {}
+
+    /** The messages that were in flight from one peer to another. */
+    public record ChannelState(int from, int to, int messages, long amount) {}
+
     /** A record that takes more than this multiple of the median is marked as late. */
     private static final int LATE = 3;
 
-    private final LiveTestbed testbed;
+    private JobSnapshots() {}
 
-    /** Creates the source for a running testbed. */
-    public JobSnapshots(LiveTestbed testbed) {
-        this.testbed = testbed;
-    }
-
-    @Override
-    public List<Snapshot> snapshots() {
-        return testbed.snapshots().stream()
-                .map(taken -> shown(taken.initiator(), taken.result(), testbed.thereAt(taken)))
-                .toList();
-    }
-
-    private static Snapshot shown(int initiator, SnapshotResult result, List<Integer> there) {
+    public static Snapshot of(TakenSnapshot taken) {
+        SnapshotResult result = taken.result();
         SnapshotReport report = result.report();
         long[] after = report.afterNs().values().stream()
                 .mapToLong(Long::longValue)
@@ -59,14 +84,14 @@ public final class JobSnapshots implements SnapshotSource {
                 channels.add(new ChannelState(number(channel.from().text()), peer, (int) channel.count(), amount));
             }
         }
-        Set<Integer> unreached = new TreeSet<>(there);
+        Set<Integer> unreached = new TreeSet<>(taken.running());
         states.forEach(state -> unreached.remove(state.peer()));
         report.missing().keySet().forEach(name -> unreached.remove(number(name.text())));
         List<String> missing = new ArrayList<>(missing(report));
         unreached.forEach(peer -> missing.add("peer-" + peer + " not reached"));
         return new Snapshot(
                 report.id().toString(),
-                initiator,
+                taken.initiator(),
                 report.startedNs(),
                 report.endedNs(),
                 report.complete() && unreached.isEmpty(),

@@ -15,15 +15,13 @@ final class OverlayJson {
 
     private OverlayJson() {}
 
-    static byte[] event(String command, String scenario, OverlayPicture picture) {
-        return event(command, scenario, picture, List.of());
-    }
-
-    static byte[] event(String command, String scenario, OverlayPicture picture, List<LookupDetail> lookups) {
+    static byte[] event(
+            String command, String scenario, int runNumber, OverlayPicture picture, List<LookupDetail> lookups) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "overlay");
             json.writeStringProperty("command", command);
             json.writeStringProperty("scenario", scenario);
+            json.writeNumberProperty("run", runNumber);
             picture(json, picture, lookups, ROUNDS_MAX);
         });
     }

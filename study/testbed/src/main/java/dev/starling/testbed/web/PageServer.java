@@ -1,6 +1,7 @@
 package dev.starling.testbed.web;
 
 import dev.starling.internal.http.site.LocalServer;
+import dev.starling.internal.http.site.Site;
 import dev.starling.internal.http.site.Token;
 import java.io.IOException;
 
@@ -12,45 +13,33 @@ public final class PageServer implements AutoCloseable {
     /** The number of ports to try, starting at the default. */
     private static final int PORT_TRIES = 10;
 
-    private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int BODY_BYTES_MAX = 4 << 20;
 
-    private final EventFeed feed;
+    private final Runs runs;
     private final LocalServer server;
     private final String token;
     private final LaunchTicket ticket;
 
-    private PageServer(EventFeed feed, LocalServer server, String token, LaunchTicket ticket) {
-        this.feed = feed;
+    private PageServer(Runs runs, LocalServer server, String token, LaunchTicket ticket) {
+        this.runs = runs;
         this.server = server;
         this.token = token;
         this.ticket = ticket;
     }
 
     /**
-     * Starts serving.
+     * Starts serving on {@code localhost}.
      *
-     * @param host {@code localhost}, or another name of loopback
-     * @param port the port, or 0 for any free one
+     * @param port the port, 0 for any free one, or −1 for the default or the next free one
      * @throws LocalServer.PortTaken if the port is in use
-     * @throws IllegalArgumentException if the host is not a loopback address
      */
-    public static PageServer open(String host, int port, Shown shown) throws IOException {
+    public static PageServer open(int port, Runs runs) throws IOException {
         String token = Token.random();
-        LocalServer.Settings settings = new LocalServer.Settings(host, port, token, BODY_BYTES_MAX);
         LaunchTicket ticket = new LaunchTicket(token, System::nanoTime);
-        EventFeed feed = new EventFeed(shown);
-        try {
-            return new PageServer(
-                    feed, LocalServer.open(settings, ticket.addTo(new TestbedRoutes(feed))), token, ticket);
-        } catch (IOException e) {
-            feed.close();
-            throw e;
-        }
-    }
-
-    /** Starts serving on the default port or the next free one. */
-    public static PageServer open(Shown shown) throws IOException {
-        return atUsualPort(port -> open("localhost", port, shown));
+        Site site = ticket.addTo(new TestbedRoutes(runs));
+        PortBinder<LocalServer> binder =
+                at -> LocalServer.open(new LocalServer.Settings("localhost", at, token, BODY_BYTES_MAX), site);
+        return new PageServer(runs, port < 0 ? atUsualPort(binder) : binder.at(port), token, ticket);
     }
 
     /** Opens a server on a port. */
@@ -70,21 +59,6 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    /** Switches to another testbed. */
-    public void show(Shown shown) {
-        feed.show(shown);
-    }
-
-    /** Switches to an overlay, until another testbed or overlay is shown. */
-    public void show(OverlayStage stage) {
-        feed.show(stage);
-    }
-
-    /** Switches to a demonstration, until another run is shown. */
-    public void show(DemoStage stage) {
-        feed.show(stage);
-    }
-
     /** Returns the URL to open. The token is in the fragment, which browsers do not send to servers. */
     public String url() {
         return "http://localhost:" + port() + "/#token=" + token;
@@ -102,12 +76,12 @@ public final class PageServer implements AutoCloseable {
 
     /** Returns the number of connected clients. */
     public int readers() {
-        return feed.readers();
+        return runs.readers();
     }
 
     @Override
     public void close() {
         server.close();
-        feed.close();
+        runs.closePanel();
     }
 }

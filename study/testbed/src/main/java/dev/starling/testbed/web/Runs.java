@@ -1,97 +1,132 @@
 package dev.starling.testbed.web;
 
-import dev.starling.testbed.MainJob;
-import dev.starling.testbed.check.Verdict;
-import dev.starling.testbed.scenario.Scenario;
-import java.util.Map;
+import dev.starling.internal.http.site.EventStream;
+import dev.starling.testbed.run.Run;
+import dev.starling.testbed.run.Scenario;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
-/** Restarts a testbed from a recording, a scenario or another seed. It is called from any thread. */
-public interface Runs {
-    /** The implementation for a testbed that cannot be restarted. */
-    Runs NONE = new Runs() {
-        @Override
-        public Optional<String> file() {
+/**
+ * The consecutive runs that one page shows: the current one with its panel, and the one that the page has requested next. The thread that
+ * drives the runs calls {@link #starting}, {@link #show} and {@link #next} in turn. This class is thread-safe.
+ */
+public final class Runs {
+    /** A run that is ready, and its panel. */
+    record Shown(Run run, Panel panel) {}
+
+    /** The current run, which is still starting while {@code shown} is incomplete. */
+    record Current(int number, Run run, CompletableFuture<Shown> shown) {}
+
+    /** A run to start, of which the first {@code skipped} steps run before the page shows it. */
+    private record Request(Scenario scenario, int skipped, CompletableFuture<Shown> shown) {}
+
+    private final Scenario first;
+    private final List<EventStream> readers = new ArrayList<>();
+    private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    private Request taken;
+    private @Nullable Request requested;
+    private @Nullable Current current;
+
+    /** Creates the sequence, whose first run starts without a request. */
+    public Runs(Scenario first) {
+        this.first = first;
+        taken = new Request(first, 0, new CompletableFuture<>());
+    }
+
+    /** Makes a run that is about to start the current one, so that the page can show its progress. */
+    public synchronized void starting(Run run) {
+        closePanel();
+        current = new Current(current == null ? 1 : current.number + 1, run, taken.shown);
+        begun.complete(true);
+    }
+
+    /** Shows the current run, which has started, after the steps that its request skips. */
+    public void show() {
+        Current now = current();
+        Panel panel = Panel.of(now.run, now.number);
+        now.run.skip(taken().skipped);
+        synchronized (this) {
+            readers.forEach(panel::join);
+            now.shown.complete(new Shown(now.run, panel));
+        }
+    }
+
+    private synchronized Request taken() {
+        return taken;
+    }
+
+    /** Returns whether another run has been requested, which ends the current one. */
+    public synchronized boolean wantsNext() {
+        return requested != null;
+    }
+
+    /** Returns the scenario that has been requested, once the current run has ended. */
+    public synchronized Optional<Scenario> next() {
+        abandon(taken);
+        if (requested == null) {
             return Optional.empty();
         }
+        taken = requested;
+        requested = null;
+        return Optional.of(taken.scenario);
+    }
 
-        @Override
-        public Optional<String> replay(String file) {
-            return Optional.of("this testbed cannot be started again from here");
+    private static void abandon(Request request) {
+        request.shown.completeExceptionally(new RejectedExecutionException("the run has ended before it was ready"));
+    }
+
+    /**
+     * Requests another run, and returns a future that completes when the page shows it.
+     *
+     * @throws IllegalArgumentException if it cannot work, in which case the current run continues
+     */
+    synchronized CompletableFuture<Shown> request(Scenario scenario, int skipped) {
+        scenario.setup().requireFeasible();
+        if (requested != null) {
+            abandon(requested);
         }
+        requested = new Request(scenario, skipped, new CompletableFuture<>());
+        return requested.shown;
+    }
 
-        @Override
-        public Optional<String> again(long seed) {
-            return replay("");
+    Scenario first() {
+        return first;
+    }
+
+    /** Returns the current run. The page is served a moment before the first one exists, so this may wait. */
+    Current current() {
+        begun.join();
+        synchronized (this) {
+            return Objects.requireNonNull(current);
         }
-    };
-
-    /** Returns the recording of the current run so far: its settings and its timed commands. */
-    Optional<String> file();
-
-    /**
-     * Ends the current run and replays a recording, asynchronously.
-     *
-     * @return the reason if the request is refused
-     */
-    Optional<String> replay(String file);
-
-    /**
-     * Ends the current run and plays a bundled scenario.
-     *
-     * @return the reason if the request is refused
-     */
-    default Optional<String> play(String scenario) {
-        return Optional.of("this testbed cannot be started again from here");
     }
 
-    /**
-     * Plays a scenario like {@link #play}, given the text of its file.
-     *
-     * @return the reason if the request is refused
-     */
-    default Optional<String> playFile(String text) {
-        return Optional.of("this testbed cannot be started again from here");
+    /** Adds a client, which receives the events of this run once it is ready, and then those of each later run. */
+    synchronized void join(EventStream reader) {
+        readers.removeIf(EventStream::closed);
+        readers.add(reader);
+        panel().ifPresent(panel -> panel.join(reader));
     }
 
-    /**
-     * Restarts the run over another transport and without its commands.
-     *
-     * @return the reason if the request is refused
-     */
-    default Optional<String> switchTo(MainJob.Transport transport) {
-        return Optional.of("this testbed cannot be started again from here");
+    /** Returns the number of connected clients. */
+    public synchronized int readers() {
+        readers.removeIf(EventStream::closed);
+        return readers.size();
     }
 
-    /**
-     * Ends the current run, and starts one with the settings of the testbed's first run.
-     *
-     * @return the reason if the request is refused
-     */
-    default Optional<String> reset() {
-        return Optional.of("this testbed cannot be started again from here");
+    private Optional<Panel> panel() {
+        return current != null && current.shown.state() == Future.State.SUCCESS
+                ? Optional.of(current.shown.resultNow().panel)
+                : Optional.empty();
     }
 
-    /** Returns the scenario being played. */
-    default Optional<Scenario> scenario() {
-        return Optional.empty();
+    synchronized void closePanel() {
+        panel().ifPresent(Panel::close);
     }
-
-    /** Returns the current results of the scenario's checks. */
-    default Map<String, Verdict> checks() {
-        return Map.of();
-    }
-
-    /** Returns whether a self-running scenario has ended, which freezes its checks. */
-    default boolean isOver() {
-        return false;
-    }
-
-    /** Returns the current caption of a self-running scenario, or an empty string. */
-    default String caption() {
-        return "";
-    }
-
-    /** Restarts the run with another seed and without its commands. Returns the reason if the request is refused. */
-    Optional<String> again(long seed);
 }

@@ -26,12 +26,12 @@ final class SourcesJson {
         });
     }
 
-    static byte[] snapshots(List<SnapshotSource.Snapshot> snapshots) {
+    static byte[] snapshots(List<JobSnapshots.Snapshot> snapshots) {
         return JsonBytes.object(json ->
                 array(json, "snapshots", () -> snapshots.forEach(each -> snapshot(json, each))));
     }
 
-    private static void snapshot(JsonGenerator json, SnapshotSource.Snapshot snapshot) {
+    private static void snapshot(JsonGenerator json, JobSnapshots.Snapshot snapshot) {
         json.writeStartObject();
         json.writeStringProperty("id", snapshot.id());
         json.writeNumberProperty("initiator", snapshot.initiator());

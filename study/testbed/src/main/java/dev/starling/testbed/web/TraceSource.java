@@ -6,19 +6,6 @@ import java.util.Optional;
 
 /** Supplies the distributed traces of a testbed. It is called from any thread. */
 public interface TraceSource {
-    /** A source without traces. */
-    TraceSource NONE = new TraceSource() {
-        @Override
-        public List<Trace> traces(String search, int most) {
-            return List.of();
-        }
-
-        @Override
-        public Optional<List<Span>> spans(String id) {
-            return Optional.empty();
-        }
-    };
-
     /**
      * Returns the most recent traces, newest first.
      *

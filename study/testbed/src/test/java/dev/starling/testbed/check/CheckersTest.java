@@ -13,6 +13,7 @@ import dev.starling.testbed.observe.Observation.PeerUp;
 import dev.starling.testbed.observe.Observation.Published;
 import dev.starling.testbed.observe.Observation.Received;
 import dev.starling.testbed.observe.Observation.Sent;
+import dev.starling.testbed.run.Verdict;
 import dev.starling.testbed.trace.TraceStore;
 import java.util.List;
 import java.util.Optional;
@@ -177,5 +178,11 @@ class CheckersTest {
     void a_limit_of_the_degree_fails_without_links() {
         Ending unlinked = new Ending(100, List.of(0, 1), List.of(), ending().summary());
         assertThat(Checks.of("degree-at-most", "3").verdict(unlinked).held()).isFalse();
+    }
+
+    @Test
+    void a_time_command_does_not_concern_the_cuts() {
+        assertThat(verdict("cuts-hold", "true", new Obeyed(1, "pause", true, "")))
+                .isEqualTo(Verdict.broken("nothing was cut"));
     }
 }

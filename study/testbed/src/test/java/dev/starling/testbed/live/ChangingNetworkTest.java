@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Progress;
+import dev.starling.testbed.SimulatedRun;
 import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.observe.Observation;
-import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.run.Answer;
 import dev.starling.testbed.web.JobSnapshots;
-import dev.starling.testbed.web.SnapshotSource;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -25,30 +24,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChangingNetworkTest {
     private static final int PEERS = 10;
 
-    private final ObservationLog log = new ObservationLog(200_000);
-    private final SimulatedWorld world = SimulatedWorld.seeded(3);
+    private SimulatedRun testbed;
+    private SimulatedWorld world;
     private MainJob job;
-    private LiveTestbed testbed;
 
     private void begin(MainJob.Transport transport, String topology, boolean banks) {
-        job = MainJob.of(
-                world,
-                new MainJob.Settings(
-                        transport, PEERS, Topology.parse(topology), "0.0.0.0", 3, Duration.ofSeconds(30), banks),
-                Progress.NONE,
-                log);
-        assertThat(job.start()).isTrue();
-        testbed = new LiveTestbed(world, job, log, 1, (at, control) -> {});
+        testbed = SimulatedRun.of(
+                new PeersProtocol(transport, Topology.parse(topology), Duration.ofSeconds(30), banks), PEERS, 3);
+        world = testbed.world();
+        job = testbed.peers().job();
+        assertThat(job.summary().linksMissing()).isZero();
     }
 
     @AfterEach
     void end() {
-        job.close();
-        world.close();
+        testbed.close();
     }
 
-    private ControlAnswer obey(String line) {
-        ControlAnswer answer = testbed.obey(ControlText.parse(line));
+    private Answer obey(String line) {
+        Answer answer = testbed.obey(line);
         assertThat(answer.ok()).as(answer.text()).isTrue();
         return answer;
     }
@@ -103,7 +97,7 @@ class ChangingNetworkTest {
         begin(transport, "full", /* banks= */ false);
         obey("partition 9 | 0-8");
         Duration began = world.elapsed();
-        CompletableFuture<ControlAnswer> published = testbed.begin(ControlText.parse("publish 0 hello"));
+        CompletableFuture<Answer> published = testbed.run().now("publish 0 hello");
         testbed.idle(Duration.ofSeconds(2));
         obey("kill 8");
         assertThat(published).isNotDone();
@@ -111,7 +105,7 @@ class ChangingNetworkTest {
         obey("heal");
         obey("add");
         testbed.idle(Duration.ofSeconds(1));
-        assertThat(published.getNow(LiveTestbed.UNANSWERED).text()).isEqualTo("received by 8 of 8");
+        assertThat(published.getNow(Answer.refused("running")).text()).isEqualTo("received by 8 of 8");
         assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(20));
         testbed.idle(Duration.ofSeconds(30));
         assertThat(job.summary().ok()).isTrue();
@@ -142,8 +136,9 @@ class ChangingNetworkTest {
         begin(MainJob.Transport.TCP, "full", /* banks= */ true);
         obey("partition 0-7 | 8-9");
         testbed.idle(Duration.ofSeconds(1));
-        testbed.obey(ControlText.parse("snapshot 0"));
-        SnapshotSource.Snapshot shown = new JobSnapshots(testbed).snapshots().getFirst();
+        testbed.obey("snapshot 0");
+        JobSnapshots.Snapshot shown =
+                JobSnapshots.of(testbed.peers().snapshots().getFirst());
         assertThat(shown.complete()).isFalse();
         assertThat(shown.missing()).containsExactly("peer-8 not reached", "peer-9 not reached");
     }
@@ -153,7 +148,7 @@ class ChangingNetworkTest {
         begin(MainJob.Transport.UDP, "full", /* banks= */ false);
         obey("kill 4");
         testbed.idle(Duration.ofSeconds(30));
-        assertThat(log.since(0, Integer.MAX_VALUE).observations())
+        assertThat(testbed.observations())
                 .filteredOn(Observation.Lost.class::isInstance)
                 .map(Observation.Lost.class::cast)
                 .isNotEmpty()

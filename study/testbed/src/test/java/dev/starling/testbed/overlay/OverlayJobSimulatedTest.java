@@ -8,7 +8,9 @@ import dev.starling.testbed.Progress;
 import dev.starling.testbed.overlay.OverlaySettings.GnutellaVersion;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -180,14 +182,17 @@ class OverlayJobSimulatedTest {
             job.start();
             job.show(new Onlooker() {
                 @Override
-                public boolean isThere() {
+                public boolean hasViewer() {
                     return true;
                 }
 
                 @Override
-                public void sees(OverlayPicture picture) {
+                public void show(OverlayPicture picture, List<LookupDetail> lookups) {
                     seen.add(picture);
                 }
+
+                @Override
+                public void roundEnded(double beganMs, OverlayPicture picture, List<LookupDetail> lookups) {}
             });
             while (seen.stream().noneMatch(OverlayJobSimulatedTest::showsAnEnd)) {
                 job.round();
@@ -235,5 +240,24 @@ class OverlayJobSimulatedTest {
             job.kill(new Victims.Server());
             assertThatThrownBy(() -> job.kill(new Victims.Server())).hasMessageContaining("already been killed");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(OverlayKind.class)
+    @Tag("large")
+    void a_run_with_kills_repeats_event_by_event(OverlayKind kind) {
+        Set<String> hashes = new HashSet<>();
+        for (int run = 0; run < 3; run++) {
+            try (SimulatedWorld world = SimulatedWorld.seeded(1);
+                    OverlayJob job = new OverlayJob(
+                            world, OverlaySettings.of(kind, 8, 1).simulated(), Progress.NONE, () -> {})) {
+                job.start();
+                job.round();
+                job.kill(Victims.parse("50%"));
+                job.round();
+                hashes.add(world.traceHash());
+            }
+        }
+        assertThat(hashes).hasSize(1);
     }
 }

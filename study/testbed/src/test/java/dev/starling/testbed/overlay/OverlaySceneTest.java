@@ -111,9 +111,4 @@ class OverlaySceneTest {
                     .hasMessage("there is no peer 77 among the 12 that are up; give the number of a running peer");
         }
     }
-
-    @Test
-    void a_picture_that_took_a_second_is_followed_by_the_next_after_two() {
-        assertThat(OverlayJob.pauseNs(1_000_000_000L)).isEqualTo(2_000_000_000L);
-    }
 }

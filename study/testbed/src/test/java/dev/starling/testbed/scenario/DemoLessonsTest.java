@@ -3,13 +3,15 @@ package dev.starling.testbed.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.starling.testbed.check.Verdict;
-import dev.starling.testbed.scenario.DemoScenarioRun.Step;
+import dev.starling.testbed.SimulatedRun;
+import dev.starling.testbed.run.Run.Event.StepEnded;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Verdict;
 import dev.starling.testing.Tier;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,40 +25,49 @@ class DemoLessonsTest {
     }
 
     /** Runs a bundled lesson, and requires that it passes and that its captions are complete. */
-    private static List<Step> lesson(String name, long seed) {
-        DemoScenario scenario = DemoScenario.parse(ScenarioLibrary.text(name).orElseThrow());
-        assertThat(scenario.events()).allSatisfy(event -> {
-            assertThat(List.of(event.press(), event.check(), event.see())).doesNotContain("");
-            assertThat(event.say()).as("a request for a prediction").endsWith("?");
+    private static List<StepEnded> lesson(String name, long seed) {
+        Scenario scenario = ScenarioLibrary.named(name).orElseThrow();
+        assertThat(scenario.steps()).allSatisfy(event -> {
+            assertThat(List.of(event.captions().press(), event.captions().see()))
+                    .doesNotContain("");
+            assertThat(event.check()).doesNotEndWith(event.line());
+            assertThat(event.captions().say()).as("a request for a prediction").endsWith("?");
             assertThat(event.expect()).isNotEmpty();
         });
-        List<Step> steps = new ArrayList<>();
-        assertThat(DemoScenarioRun.run(scenario.seed(seed), steps::add))
-                .allSatisfy((check, verdict) ->
-                        assertThat(verdict.held()).as("%s: %s", check, verdict).isTrue());
-        assertThat(steps).allSatisfy(step -> assertThat(step.say() + step.see()).doesNotContain("{"));
+        List<StepEnded> steps;
+        try (SimulatedRun played =
+                SimulatedRun.play(scenario.withSetup(scenario.setup().withSeed(seed)))) {
+            assertThat(played.run().script().checks())
+                    .hasSameSizeAs(scenario.steps())
+                    .allMatch(check -> check.verdict().held());
+            steps = played.steps();
+        }
+        assertThat(steps)
+                .allSatisfy(step -> assertThat(
+                                step.captions().say() + step.captions().see())
+                        .doesNotContain("{"));
         assertThat(steps)
                 .allSatisfy(step -> assertThat(report(step))
                         .doesNotContain(" s  " + step.answer().text()));
         return steps;
     }
 
-    private static Object field(Step step, String name) {
+    private static Object field(StepEnded step, String name) {
         return step.answer().fields().get(name);
     }
 
-    private static long number(Step step, String name) {
+    private static long number(StepEnded step, String name) {
         return ((Number) field(step, name)).longValue();
     }
 
-    private static String report(Step step) {
-        return String.join("\n", step.report());
+    private static String report(StepEnded step) {
+        return String.join("\n", step.answer().details());
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void cone_nats_keep_the_port_that_stun_reveals_and_symmetric_nats_need_the_relay(long seed) {
-        List<Step> steps = lesson("lesson-nat", seed);
+        List<StepEnded> steps = lesson("lesson-nat", seed);
         assertThat(report(steps.get(0))).contains("Alice's check to", "has no route", "The table is empty");
         assertThat(report(steps.get(2))).contains("The forwarded address list");
         assertThat(report(steps.get(3))).contains("dropped by Bob's router").doesNotContain("(Alice)");
@@ -70,9 +81,9 @@ class DemoLessonsTest {
 
     @Test
     void a_lookup_follows_referrals_and_passes_over_crashed_peers() {
-        List<Step> steps = lesson("lesson-kademlia", 1);
+        List<StepEnded> steps = lesson("lesson-kademlia", 1);
         assertThat(number(steps.get(1), "contacts")).isLessThan(47 / 2);
-        Step before = steps.get(2);
+        StepEnded before = steps.get(2);
         assertThat(number(before, "hops")).isGreaterThanOrEqualTo(3);
         assertThat(number(before, "requests")).isLessThan(10);
         assertThat(number(before, "unanswered")).isZero();
@@ -80,7 +91,7 @@ class DemoLessonsTest {
                 .containsPattern(" " + field(before, "nearest") + " +[01]{16} +\\d+ +peer \\d+ +responded");
 
         assertThat(number(steps.get(3), "stale")).isGreaterThan(1);
-        Step after = steps.get(4);
+        StepEnded after = steps.get(4);
         assertThat(number(after, "unanswered")).isGreaterThan(1);
         assertThat(Double.parseDouble((String) field(after, "seconds")))
                 .isGreaterThan(2 * Double.parseDouble((String) field(before, "seconds")));
@@ -90,7 +101,7 @@ class DemoLessonsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void bob_gets_the_message_from_a_peer_that_never_met_alice(long seed) {
-        List<Step> steps = lesson("lesson-offline", seed);
+        List<StepEnded> steps = lesson("lesson-offline", seed);
         assertThat(report(steps.get(0))).containsPattern("Peer 1 +no +online +…[0-9a-f]{12}");
         assertThat(field(steps.get(3), "bobSupplier")).isIn("Peer 7", "Peer 8", "Peer 9", "Peer 10");
         assertThat(report(steps.get(3))).contains("compare summaries", "decrypts “Meet at noon”");
@@ -99,7 +110,7 @@ class DemoLessonsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_query_loses_one_ttl_per_hop_and_its_hit_follows_the_first_copies_back(long seed) {
-        List<Step> steps = lesson("lesson-gnutella", seed);
+        List<StepEnded> steps = lesson("lesson-gnutella", seed);
         assertThat(report(steps.get(0))).contains("TTL of 3, and is new to peers 1 and 2.");
         assertThat(report(steps.get(1)))
                 .contains("TTL of 2, and is new to peers 3, 4 and 5.", "dropped by peers 1, 2 and 4.");
@@ -110,7 +121,8 @@ class DemoLessonsTest {
                 .doesNotContain("The Query arrives");
         assertThat(report(steps.get(6))).contains("The QueryHit from peer 7 is lost at peer 4.");
 
-        Step detour = run("gnutella", "query 3; crash 4; finish; push; finish").getLast();
+        StepEnded detour =
+                run("gnutella", "query 3; crash 4; finish; push; finish").getLast();
         assertThat(field(detour, "hitPath")).isEqualTo("7 → 5 → 2 → 0");
         assertThat(field(detour, "pushPath")).isEqualTo("0 → 2 → 5 → 7");
     }
@@ -118,7 +130,7 @@ class DemoLessonsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void push_wastes_copies_at_the_end_and_pull_wastes_requests_at_the_start(long seed) {
-        List<Step> steps = lesson("lesson-gossip", seed);
+        List<StepEnded> steps = lesson("lesson-gossip", seed);
         assertThat(2 * number(steps.get(0), "duplicates")).isLessThan(number(steps.get(0), "copies"));
         assertThat(number(steps.get(1), "rounds")).isGreaterThan(number(steps.get(0), "rounds") + 1);
         assertThat(number(steps.get(1), "duplicates")).isEqualTo(number(steps.get(1), "copies") - 31);
@@ -134,8 +146,8 @@ class DemoLessonsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void the_repair_of_a_tree_takes_as_long_as_its_timers_prescribe(long seed) {
-        List<Step> steps = lesson("lesson-tree", seed);
-        assertThat(steps.get(0).report())
+        List<StepEnded> steps = lesson("lesson-tree", seed);
+        assertThat(steps.get(0).answer().details())
                 .filteredOn(line -> line.contains("new parent") || line.contains("as the root"))
                 .isNotEmpty()
                 .allMatch(line -> line.strip().startsWith("0."));
@@ -153,21 +165,35 @@ class DemoLessonsTest {
                 .isEqualTo("peers 0 and 3");
     }
 
-    private static List<Step> run(String demo, String... lines) {
-        List<DemoScenario.Event> events = List.of(lines).stream()
-                .map(line -> new DemoScenario.Event(line, Map.of(), "", "", "", ""))
-                .toList();
-        List<Step> steps = new ArrayList<>();
-        DemoScenarioRun.run(new DemoScenario("test", "", demo, 1, events), steps::add);
-        return steps;
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_removed_members_late_change_is_hidden_when_the_partition_ends(long seed) {
+        List<StepEnded> steps = lesson("lesson-space", seed);
+
+        assertThat(report(steps.get(2)))
+                .contains("Bob learns of the removal of Dave.")
+                .doesNotContain("Carol learns");
+        assertThat(report(steps.get(4)))
+                .contains("Carol learns of the removal of Dave.", "Carol hides “beer”.")
+                .doesNotContain("Alice now has “beer”", "Dave now has “cake”");
+        assertThat(run("space", "remove dave; write dave x", "remove dave", "restore bob", "heal"))
+                .allMatch(step -> !step.answer().ok());
+    }
+
+    private static List<StepEnded> run(String demo, String... lines) {
+        String events = Stream.of(lines).map(line -> "- do: " + line + "\n").collect(Collectors.joining());
+        try (SimulatedRun played =
+                SimulatedRun.play(ScenarioFile.parse("name: test\ndemo: " + demo + "\nevent:\n" + events))) {
+            return played.steps();
+        }
     }
 
     @Test
     void the_outcome_follows_from_the_commands_and_not_from_the_lesson() {
-        Step relayOffered = run("nat", "turn; signal; punch; send hi").getLast();
+        StepEnded relayOffered = run("nat", "turn; signal; punch; send hi").getLast();
         assertThat(field(relayOffered, "path")).isEqualTo("direct");
 
-        Step noOverlap = run("offline", "leave bob; publish 2h hi; leave alice; leave 1-6; join 7-10; join bob")
+        StepEnded noOverlap = run("offline", "leave bob; publish 2h hi; leave alice; leave 1-6; join 7-10; join bob")
                 .getLast();
         assertThat(number(noOverlap, "bobRead")).isZero();
     }
@@ -175,7 +201,7 @@ class DemoLessonsTest {
     @Test
     void an_impossible_command_is_refused_with_the_next_step_and_fails_its_check() {
         assertThat(run("nat", "send hi", "punch", "signal"))
-                .map(Step::verdict)
+                .map(step -> new Verdict(step.unmet().isEmpty(), step.answer().text()))
                 .containsExactly(
                         new Verdict(false, "the peers are not connected; run stun, signal and punch first"),
                         new Verdict(
@@ -194,13 +220,13 @@ class DemoLessonsTest {
     @Test
     void an_invalid_file_is_rejected_before_anything_runs() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> DemoScenario.parse("name: x\ndemo: chord"))
-                .withMessageContaining("choose nat, kademlia, offline, gnutella, gossip or tree");
+                .isThrownBy(() -> ScenarioFile.parse("name: x\ndemo: chord"))
+                .withMessageContaining("choose one of nat, kademlia, offline, gnutella, gossip, tree, space");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> DemoScenario.parse("name: x\ndemo: nat\nevent: [{do: stun; lookup 0 x}]"))
+                .isThrownBy(() -> ScenarioFile.parse("name: x\ndemo: nat\nevent: [{do: stun; lookup 0 x}]"))
                 .withMessageContainingAll("\"lookup 0 x\"", "punch [alice|bob]");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> DemoScenario.parse("name: x\ndemo: nat\npeers: 3"))
+                .isThrownBy(() -> ScenarioFile.parse("name: x\ndemo: nat\npeers: 3"))
                 .withMessageContaining("there is no key \"peers\"");
     }
 }

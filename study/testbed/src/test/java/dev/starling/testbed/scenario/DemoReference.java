@@ -1,6 +1,7 @@
 package dev.starling.testbed.scenario;
 
 import dev.starling.testbed.demo.DemoKind;
+import dev.starling.testbed.run.Protocol;
 
 /** Prints the commands of the demonstrations in Markdown. docs/build-site inserts them into the site. */
 final class DemoReference {
@@ -12,10 +13,10 @@ final class DemoReference {
 
     static String markdown() {
         StringBuilder text = new StringBuilder();
-        for (DemoKind kind : DemoKind.values()) {
+        for (DemoKind kind : DemoKind.ALL) {
             text.append("\n### `" + kind.label() + "`\n\nIt starts with " + kind.peers() + " peers.\n\n");
-            for (DemoKind.Command command : kind.commands()) {
-                text.append("- `" + command.form() + "`: " + command.effect() + "\n");
+            for (Protocol.Form command : kind.forms()) {
+                text.append("- `" + command.syntax() + "`: " + command.effect() + "\n");
             }
         }
         return text.toString();

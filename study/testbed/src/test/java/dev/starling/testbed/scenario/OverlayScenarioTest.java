@@ -3,8 +3,9 @@ package dev.starling.testbed.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.testbed.overlay.OverlayControl;
 import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlayProtocol;
+import dev.starling.testbed.run.Scenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,20 +25,17 @@ class OverlayScenarioTest {
 
     @Test
     void events_come_in_the_order_of_their_rounds() {
-        assertThat(OverlayScenario.is(WHOLE)).isTrue();
-        OverlayScenario scenario = OverlayScenario.parse(WHOLE);
-        assertThat(scenario.overlay()).isEqualTo(OverlayKind.GOSSIPSUB);
-        assertThat(scenario.simulated()).isFalse();
-        assertThat(scenario.events())
-                .extracting(OverlayScenario.Event::control)
-                .containsExactly(new OverlayControl.Split(0.5), new OverlayControl.Heal());
+        Scenario scenario = ScenarioFile.parse(WHOLE);
+        assertThat(scenario.setup().protocol()).isEqualTo(new OverlayProtocol(OverlayKind.GOSSIPSUB));
+        assertThat(scenario.setup().simulated()).isFalse();
+        assertThat(scenario.steps()).extracting(Scenario.Step::line).containsExactly("partition 50%", "heal");
     }
 
     @ParameterizedTest
     @CsvSource({
         "rounds: 6, rounds: 0, must be from 1 to 1000",
         "rounds: 6, turns: 6, there is no key",
-        "peers: 12, peers: 2000, must be from 1 to 1000",
+        "peers: 12, peers: 2000, must be from 3 to 1000",
         "do: heal, do: sing, there is no",
         "round: 4, round: 7, must be from 1 to 6",
         "reached-at-last: 1, reached-at-last: 7, reached-at-last",
@@ -45,7 +43,7 @@ class OverlayScenarioTest {
         "overlay: gossipsub, overlay: swarm, not an overlay"
     })
     void what_makes_no_sense_is_named(String right, String wrong, String why) {
-        assertThatThrownBy(() -> OverlayScenario.parse(WHOLE.replace(right, wrong)))
+        assertThatThrownBy(() -> ScenarioFile.parse(WHOLE.replace(right, wrong)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
     }

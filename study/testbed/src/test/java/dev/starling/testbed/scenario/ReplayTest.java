@@ -3,18 +3,18 @@ package dev.starling.testbed.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Progress;
+import dev.starling.testbed.SimulatedRun;
 import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.ControlText;
-import dev.starling.testbed.live.LiveTestbed;
-import dev.starling.testbed.live.Moment;
-import dev.starling.testbed.live.RunPlan;
-import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.live.PeersProtocol;
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.run.Protocol;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Setup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,74 +23,104 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A recording is made again with the same outcome, to the last datagram. */
 class ReplayTest {
-    private static List<String> record(MainJob.Transport transport) {
-        MainJob.Settings settings =
-                new MainJob.Settings(transport, 8, Topology.parse("random:2"), "0.0.0.0", 5, Duration.ofSeconds(5));
-        Scenario.Links links = new Scenario.Links(Duration.ofMillis(10), Duration.ofMillis(90), 0.01, "none", 0);
-        List<String> lines = new ArrayList<>(List.of(Recording.head(true, settings, links)));
-        ObservationLog log = new ObservationLog(1000);
-        try (World world = ScenarioRun.world(5, links);
-                MainJob job = MainJob.of(world, settings, Progress.NONE, log)) {
-            job.start();
-            LiveTestbed testbed = new LiveTestbed(
-                    world, job, log, Double.POSITIVE_INFINITY, (at, control) -> lines.add(Recording.line(at, control)));
-            int[] turns = new int[1];
-            List.of(
-                            "ping",
-                            "publish 1 hello",
-                            "cut 0 1",
-                            "add",
-                            "ping 0 3",
-                            "loss 0.1",
-                            "kill 2",
-                            "partition 0-3 | 4-7")
-                    .forEach(testbed::submit);
-            testbed.run(() -> turns[0]++ > 400);
-            testbed.obey(ControlText.parse("heal"));
-            testbed.obey(ControlText.parse("publish 0 the end"));
-            lines.add(Recording.end(world));
+    private record Recorded(List<String> lines, List<Observation> traffic) {}
+
+    private static Recorded record(MainJob.Transport transport) {
+        Protocol protocol =
+                new PeersProtocol(transport, Topology.parse("random:2"), Duration.ofSeconds(5), /* banks= */ true);
+        Setup.Links links = new Setup.Links(Duration.ofMillis(10), Duration.ofMillis(90), 0.01, "none", 0);
+        try (SimulatedRun testbed =
+                SimulatedRun.start(Scenario.test(new Setup(protocol, 8, 5, /* simulated= */ true, links, 1)))) {
+            testbed.run().watch();
+            testbed.run().skipAll();
+            for (String line : List.of(
+                    "speed 100",
+                    "cut 0 1",
+                    "add",
+                    "pause",
+                    "step 700ms",
+                    "loss 0.1",
+                    "resume",
+                    "kill 2",
+                    "partition 0-1 | 4-7",
+                    "heal")) {
+                assertThat(testbed.obey(line).ok()).as(line).isTrue();
+            }
+            testbed.obey("publish 0 the  end");
+            return new Recorded(
+                    new ArrayList<>(Recording.of(testbed.run()).lines().toList()), traffic(testbed));
         }
-        return lines;
+    }
+
+    private static List<Observation> traffic(SimulatedRun run) {
+        return run.observations().stream()
+                .filter(each -> each instanceof Observation.Sent
+                        || each instanceof Observation.Received
+                        || each instanceof Observation.Lost
+                        || each instanceof Observation.Delivered)
+                .toList();
     }
 
     @ParameterizedTest
     @EnumSource(MainJob.Transport.class)
-    @Tag("slow")
-    void a_replay_does_exactly_the_same(MainJob.Transport transport) {
-        Recording recording = Recording.parse(record(transport));
-        assertThat(recording.controls()).hasSize(10);
-        List<String> done = new ArrayList<>();
-        try (World world = ScenarioRun.world(recording.seed(), recording.links())) {
-            Replay.Result result = Replay.run(
-                    recording,
-                    world,
-                    new ObservationLog(10),
-                    Progress.NONE,
-                    () -> {},
-                    (line, answer) -> done.add(line));
-            assertThat(result.traceHash()).isEqualTo(recording.traceHash());
-            assertThat(result.exact()).isTrue();
+    @Tag("large")
+    void a_replay_is_the_same_event_by_event_however_time_was_stretched(MainJob.Transport transport) {
+        Recorded recorded = record(transport);
+
+        try (SimulatedRun replay = SimulatedRun.play(Recording.parse(recorded.lines()))) {
+            assertThat(replay.run().script().held()).isTrue();
+            assertThat(traffic(replay)).hasSizeGreaterThan(500).isEqualTo(recorded.traffic());
+            assertThat(replay.steps())
+                    .hasSize(10)
+                    .allMatch(step -> step.answer().ok());
         }
-        assertThat(done).hasSize(10).contains("partition 0-3 | 4-7");
     }
 
     @Test
     @Tag("large")
-    void one_control_left_out_is_noticed() {
-        List<String> lines = record(MainJob.Transport.TCP);
-        lines.removeIf(line -> line.contains("cut 0 1"));
-        Recording recording = Recording.parse(lines);
-        try (World world = ScenarioRun.world(recording.seed(), recording.links())) {
-            assertThat(Replay.run(
-                                    recording,
-                                    world,
-                                    new ObservationLog(10),
-                                    Progress.NONE,
-                                    () -> {},
-                                    (line, answer) -> {})
-                            .exact())
-                    .isFalse();
+    void the_last_command_of_a_recording_without_an_end_is_completed() {
+        List<String> lines = record(MainJob.Transport.TCP).lines();
+        lines.removeLast();
+
+        try (SimulatedRun replay = SimulatedRun.play(Recording.parse(lines))) {
+            assertThat(replay.steps())
+                    .hasSize(10)
+                    .allMatch(step -> step.answer().ok());
         }
+    }
+
+    private static Scenario parse(String... commands) {
+        String head = """
+                {"starling":"recording","version":1,"world":"simulated","transport":"tcp","peers":3,"topology":"ring","seed":-7}""";
+        return Recording.parse(
+                Stream.concat(Stream.of(head), Stream.of(commands)).toList());
+    }
+
+    @Test
+    void a_replay_ends_where_its_recording_does_even_within_a_command() {
+        Scenario scenario = parse("""
+                {"atNs":5000000000,"do":"ping 0 1"}""", """
+                {"endNs":5001000000,"traceHash":"0"}""");
+
+        try (SimulatedRun replay = SimulatedRun.play(scenario)) {
+            assertThat(replay.world().elapsed()).isEqualTo(Duration.ofMillis(5001));
+            assertThat(replay.steps().getFirst().answer().text())
+                    .isEqualTo("it was still running when the recording ended");
+        }
+    }
+
+    @Test
+    void the_time_commands_of_a_recording_are_skipped() {
+        assertThat(parse("{\"atNs\":1,\"do\":\"pause\"}", "", "{\"atNs\":1,\"do\":\"add\"}")
+                        .steps())
+                .map(Scenario.Step::line)
+                .containsExactly("add");
+    }
+
+    @Test
+    void a_recording_names_the_command_that_starts_its_run() {
+        assertThat(parse().commandLine())
+                .isEqualTo("./starling testbed --simulated --seed -7 --peers 3 --topology ring --transport tcp");
     }
 
     @ParameterizedTest
@@ -100,42 +130,8 @@ class ReplayTest {
     }
 
     @Test
-    void what_goes_on_is_written_as_a_recording_without_an_end() {
-        MainJob.Settings settings = new MainJob.Settings(
-                MainJob.Transport.TCP, 5, Topology.parse("ring"), "0.0.0.0", 9, Duration.ofSeconds(5));
-        List<Moment> asked = List.of(
-                new Moment(Duration.ofNanos(7), ControlText.parse("cut 1 2")),
-                new Moment(Duration.ofNanos(7), ControlText.parse("publish 0 x  y")));
-        Recording recording =
-                Recording.parse(Recording.text(true, settings, asked).lines().toList());
-        assertThat(recording.plan())
-                .isEqualTo(new RunPlan(true, 9, 5, Topology.parse("ring"), MainJob.Transport.TCP, asked));
-        assertThat(recording.lasted()).isZero();
-    }
-
-    @Test
     void times_that_go_backwards_are_refused_with_their_line() {
-        List<String> lines = record(MainJob.Transport.TCP);
-        lines.add(2, Recording.line(Duration.ofNanos(-1), ControlText.parse("heal")));
-        assertThatThrownBy(() -> Recording.parse(lines)).hasMessageContaining("line 3 of the recording is at -1 ns");
-    }
-
-    @Test
-    @Tag("large")
-    void the_last_command_of_a_recording_without_an_end_is_completed() {
-        List<String> lines = record(MainJob.Transport.TCP);
-        lines.removeLast();
-        Recording recording = Recording.parse(lines);
-        List<Object> answers = new ArrayList<>();
-        try (World world = ScenarioRun.world(recording.seed(), recording.links())) {
-            Replay.run(
-                    recording,
-                    world,
-                    new ObservationLog(10),
-                    Progress.NONE,
-                    () -> {},
-                    (line, answer) -> answers.add(answer));
-        }
-        assertThat(answers).hasSize(10).doesNotContain(LiveTestbed.UNANSWERED);
+        assertThatThrownBy(() -> parse("{\"atNs\":5,\"do\":\"add\"}", "{\"atNs\":-1,\"do\":\"heal\"}"))
+                .hasMessageContaining("line 3 of the recording is at -1 ns");
     }
 }

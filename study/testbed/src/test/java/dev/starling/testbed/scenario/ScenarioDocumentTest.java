@@ -2,8 +2,10 @@ package dev.starling.testbed.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.testbed.SimulatedRun;
 import dev.starling.testbed.check.Checks;
 import dev.starling.testbed.demo.DemoKind;
+import dev.starling.testbed.overlay.OverlayChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,10 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** docs/reference/scenarios.md says what is there. */
 class ScenarioDocumentTest {
@@ -27,12 +32,19 @@ class ScenarioDocumentTest {
                 .toList();
     }
 
-    @Test
-    void the_file_on_the_page_can_be_read() throws IOException {
-        String yaml = find("(?s)```yaml\n(.*?)```", page()).getFirst();
-        Scenario scenario = ScenarioFile.parse(yaml.replace("world: any ", "world: simulated "));
-        assertThat(scenario.events()).hasSize(4);
-        assertThat(scenario.links().nat()).isEqualTo("srp-30");
+    static List<String> filesOnThePage() throws IOException {
+        return find("(?s)```yaml\n(.*?)```", page());
+    }
+
+    @ParameterizedTest
+    @MethodSource("filesOnThePage")
+    @Tag("large")
+    void each_file_on_the_page_passes_as_it_is_printed(String yaml) {
+        try (SimulatedRun played = SimulatedRun.play(ScenarioFile.parse(yaml))) {
+            assertThat(played.run().script().checks())
+                    .isNotEmpty()
+                    .allMatch(check -> check.verdict().held());
+        }
     }
 
     @Test
@@ -45,25 +57,14 @@ class ScenarioDocumentTest {
     @Test
     void the_page_has_every_command_of_the_bundled_demonstrations() throws IOException {
         assertThat(page()).contains("<!-- docs/build-site inserts the output of DemoReference here. -->");
-        for (String name : ScenarioLibrary.DEMOS) {
-            DemoScenario lesson = DemoScenario.parse(text(name));
-            for (DemoKind.Command command : DemoKind.parse(lesson.demo()).commands()) {
-                assertThat(DemoReference.markdown()).contains("`" + command.form() + "`");
-            }
+        for (DemoKind demo : DemoKind.ALL) {
+            assertThat(ScenarioLibrary.named("lesson-" + demo.label())).isPresent();
+            demo.forms().forEach(form -> assertThat(DemoReference.markdown()).contains("`" + form.syntax() + "`"));
         }
     }
 
     @Test
     void every_bundled_scenario_says_what_it_shows() {
-        assertThat(ScenarioLibrary.NAMES)
-                .noneMatch(name -> ScenarioFile.parse(text(name)).about().isBlank());
-        assertThat(ScenarioLibrary.OVERLAYS)
-                .noneMatch(name -> OverlayScenario.parse(text(name)).about().isBlank());
-        assertThat(ScenarioLibrary.DEMOS)
-                .noneMatch(name -> DemoScenario.parse(text(name)).about().isBlank());
-    }
-
-    private static String text(String name) {
-        return ScenarioLibrary.text(name).orElseThrow();
+        assertThat(ScenarioLibrary.all()).noneMatch(scenario -> scenario.about().isBlank());
     }
 }

@@ -3,7 +3,8 @@ package dev.starling.testbed.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.testbed.live.Control;
+import dev.starling.testbed.live.PeersProtocol;
+import dev.starling.testbed.run.Scenario;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +21,11 @@ class ScenarioFileTest {
                   - {at: 500ms, do: publish 0 hi, expect: {received: 3}}
                 checks: {coverage: 0.5}
                 """);
-        assertThat(scenario.events())
-                .extracting(Scenario.Event::control)
-                .containsExactly(new Control.Publish(0, "hi"), new Control.Kill(1));
-        assertThat(scenario.events().getFirst().expect()).containsEntry("received", "3");
-        assertThat(scenario.lasts()).isEqualTo(Duration.ofSeconds(5));
-        assertThat(scenario.checks()).containsEntry("coverage", "0.5");
-        assertThat(scenario.simulated()).isFalse();
+        assertThat(scenario.steps()).extracting(Scenario.Step::line).containsExactly("publish 0 hi", "kill 1");
+        assertThat(scenario.steps().getFirst().expect()).containsEntry("received", "3");
+        assertThat(scenario.goal().end().time()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(scenario.goal().checks()).containsEntry("coverage", "0.5");
+        assertThat(scenario.setup().simulated()).isFalse();
     }
 
     @Test
@@ -41,10 +40,10 @@ class ScenarioFileTest {
                   - {at: 2min, do: loss 5%}
                 checks: {delivered-within: 1m, coverage: 90%, once-only: True}
                 """);
-        assertThat(scenario.patience()).isEqualTo(Duration.ofMillis(1500));
-        assertThat(scenario.lasts()).isEqualTo(Duration.ofSeconds(1000));
-        assertThat(scenario.links().loss()).isEqualTo(0.05);
-        assertThat(scenario.events().getFirst().at()).isEqualTo(Duration.ofMinutes(2));
+        assertThat(((PeersProtocol) scenario.setup().protocol()).patience()).isEqualTo(Duration.ofMillis(1500));
+        assertThat(scenario.goal().end().time()).isEqualTo(Duration.ofSeconds(1000));
+        assertThat(scenario.setup().links().loss()).isEqualTo(0.05);
+        assertThat(scenario.steps().getFirst().cue().time()).isEqualTo(Duration.ofMinutes(2));
     }
 
     @ParameterizedTest

@@ -2,12 +2,10 @@ package dev.starling.testbed.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.peer.World;
-import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Progress;
-import dev.starling.testbed.overlay.OverlayRound;
+import dev.starling.testbed.SimulatedRun;
+import dev.starling.testbed.run.Protocol;
+import dev.starling.testbed.run.Scenario;
 import dev.starling.testing.Tier;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,72 +15,53 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each scenario that comes with Starling does in virtual time what it says. */
 class ScenarioLibraryTest {
+    private static Stream<String> namesOf(Protocol.Kind kind) {
+        return ScenarioLibrary.all().stream()
+                .filter(scenario -> scenario.setup().protocol().kind() == kind)
+                .map(Scenario::name);
+    }
+
     static Stream<String> names() {
-        return ScenarioLibrary.NAMES.stream().limit(Tier.count(5, ScenarioLibrary.NAMES.size()));
+        return namesOf(Protocol.Kind.PEERS).limit(Tier.count(5, ScenarioLibrary.NAMES.size()));
+    }
+
+    private static void assertHolds(Scenario scenario) {
+        assertThat(scenario.goal().checks()).isNotEmpty();
+        try (SimulatedRun played = SimulatedRun.play(scenario)) {
+            assertThat(played.run().script().held())
+                    .as("%s\n%s", played.run().script().checks(), played.events())
+                    .isTrue();
+        }
     }
 
     @ParameterizedTest
     @MethodSource("names")
     @Tag("large")
     void a_scenario_of_the_library_holds(String name) {
-        Scenario scenario = ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow());
-        assertThat(scenario.name()).isEqualTo(name);
-        assertThat(scenario.checks()).isNotEmpty();
-        try (World world = ScenarioRun.world(scenario)) {
-            ScenarioRun.Result result =
-                    ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (at, control) -> {}, step -> {});
-            assertThat(result.held())
-                    .as("%s\n%s\n%s", result.started(), result.steps(), result.verdicts())
-                    .isTrue();
-        }
+        assertHolds(ScenarioLibrary.named(name).orElseThrow());
     }
 
     @Test
     void lessons_say_in_words_what_is_to_be_done_and_what_was_to_be_seen() {
-        List<Scenario> lessons = ScenarioLibrary.NAMES.stream()
-                .map(name -> ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow()))
-                .filter(Scenario::lesson)
-                .toList();
-        assertThat(lessons)
-                .hasSize(5)
-                .allSatisfy(lesson -> assertThat(lesson.events())
-                        .allSatisfy(event -> assertThat(List.of(event.press(), event.say(), event.see()))
-                                .doesNotContain("")));
-        OverlayScenario server =
-                OverlayScenario.parse(ScenarioLibrary.text("lesson-server").orElseThrow());
-        assertThat(server.events())
-                .allSatisfy(event -> assertThat(List.of(event.press(), event.say(), event.see()))
+        assertThat(ScenarioLibrary.all()).map(Scenario::name).isEqualTo(ScenarioLibrary.NAMES);
+        assertThat(ScenarioLibrary.all())
+                .filteredOn(scenario -> scenario.mode() == Scenario.Mode.LESSON)
+                .hasSize(13)
+                .flatMap(Scenario::steps)
+                .map(Scenario.Step::captions)
+                .allSatisfy(texts -> assertThat(List.of(texts.press(), texts.say(), texts.see()))
                         .doesNotContain(""));
     }
 
     static Stream<String> overlays() {
-        return ScenarioLibrary.OVERLAYS.stream();
+        return namesOf(Protocol.Kind.OVERLAY);
     }
 
     @ParameterizedTest
     @MethodSource("overlays")
     @Tag("slow")
     void a_scenario_of_an_overlay_holds(String name) {
-        OverlayScenario scenario =
-                OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow());
-        assertThat(scenario.name()).isEqualTo(name);
-        assertThat(scenario.checks()).isNotEmpty();
-        try (World world = MainJob.simulatedWorld(scenario.seed())) {
-            List<OverlayRound> rounds = new ArrayList<>();
-            OverlayScenarioRun.Result result =
-                    OverlayScenarioRun.run(scenario, world, Progress.NONE, () -> {}, new OverlayScenarioRun.Listener() {
-                        @Override
-                        public void happened(OverlayScenario.Event event, String what) {}
-
-                        @Override
-                        public void round(OverlayRound round) {
-                            rounds.add(round);
-                        }
-                    });
-            assertThat(result.held())
-                    .as("%s\n%s\n%s", result.started(), result.verdicts(), rounds)
-                    .isTrue();
-        }
+        assertHolds(ScenarioLibrary.named(name).orElseThrow());
     }
 
     @Test
@@ -99,12 +78,6 @@ class ScenarioLibraryTest {
                   - {at: 25s, do: publish 1 hi, expect: {received: 3}}
                 checks: {parts: 1}
                 """);
-        try (World world = ScenarioRun.world(scenario)) {
-            ScenarioRun.Result result =
-                    ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (at, control) -> {}, step -> {});
-            assertThat(result.held())
-                    .as("%s\n%s", result.steps(), result.verdicts())
-                    .isTrue();
-        }
+        assertHolds(scenario);
     }
 }

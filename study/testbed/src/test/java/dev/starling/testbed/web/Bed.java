@@ -1,109 +1,117 @@
 package dev.starling.testbed.web;
 
 import dev.starling.peer.World;
-import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.Control;
-import dev.starling.testbed.live.LiveTestbed;
-import dev.starling.testbed.live.Moment;
-import dev.starling.testbed.live.RunPlan;
+import dev.starling.testbed.live.Overview;
+import dev.starling.testbed.live.PeersNetwork;
+import dev.starling.testbed.live.PeersProtocol;
 import dev.starling.testbed.observe.ObservationLog;
-import dev.starling.testbed.scenario.Recording;
+import dev.starling.testbed.run.Run;
+import dev.starling.testbed.run.Scenario;
+import dev.starling.testbed.run.Setup;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
-/** A small simulated testbed that runs as fast as it is asked to, with its page. */
-final class Bed implements AutoCloseable, Runs {
-    private final World world;
-    private final MainJob job;
-    private final LiveTestbed live;
+/** A testbed with its page, on a thread of its own, which starts the runs that the page requests. */
+final class Bed implements AutoCloseable, Run.Listener {
+    private final Runs runs;
     private final PageServer page;
-    private final RunPlan file;
-    private final Shown shown;
-    private final List<Moment> controls = Collections.synchronizedList(new ArrayList<>());
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final Thread thread;
+    private volatile Run run;
     private volatile boolean ended;
 
-    private Bed(RunPlan file) throws IOException {
-        this.file = file;
-        world = SimulatedWorld.seeded(file.seed());
-        ObservationLog log = new ObservationLog(100_000);
-        job = MainJob.of(world, settings(file), (step, done, of) -> {}, log);
-        job.start();
-        job.publish(0, "hello");
-        live = new LiveTestbed(world, job, log, 1, this::record);
-        shown = new Shown(
-                live,
-                new RunInfo("simulated", file.seed(), file.peers(), "ring", "udp", file.command()),
-                SnapshotSource.NONE,
-                TraceSource.NONE,
-                this);
-        page = PageServer.open("localhost", 0, shown);
-        thread = Thread.ofPlatform().daemon().unstarted(() -> live.run(() -> ended));
+    private Bed(Scenario first, int observations) {
+        runs = new Runs(first);
+        try {
+            page = PageServer.open(0, runs);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        thread = Thread.ofPlatform()
+                .name("testbed")
+                .uncaughtExceptionHandler((_, failure) -> ready.completeExceptionally(failure))
+                .unstarted(() -> {
+                    for (Optional<Scenario> next = Optional.of(first); next.isPresent() && !ended; next = runs.next()) {
+                        drive(next.get(), observations);
+                    }
+                });
     }
 
-    private static MainJob.Settings settings(RunPlan file) {
-        return new MainJob.Settings(
-                file.transport(), file.peers(), file.topology(), "0.0.0.0", file.seed(), Duration.ofSeconds(15));
+    /** Starts SRP peers in the simulator, which have published a message. */
+    static Bed simulated(int peers, long seed) {
+        Setup setup = new Setup(
+                PeersProtocol.forTest(MainJob.Transport.UDP, Topology.parse("ring"), peers),
+                peers,
+                seed,
+                /* simulated= */ true);
+        List<Scenario.Step> opening = List.of(new Scenario.Step(Scenario.Cue.AT_ONCE, "publish 0 hello"));
+        Bed testbed = new Bed(
+                new Scenario("", "", setup, Scenario.Mode.SCRIPT, opening, Scenario.Goal.at(Scenario.Cue.AT_ONCE)),
+                100_000);
+        testbed.thread.start();
+        testbed.ready.join();
+        return testbed;
     }
 
-    static Bed simulated(int peers, long seed) throws IOException {
-        Bed bed = new Bed(new RunPlan(true, seed, peers, Topology.parse("ring"), MainJob.Transport.UDP, List.of()));
-        bed.thread.start();
-        return bed;
+    private void drive(Scenario scenario, int observations) {
+        Setup setup = scenario.setup();
+        try (World world = setup.simulatedWorld();
+                Run started = new Run(scenario, world, new ObservationLog(observations), List.of(), this)) {
+            runs.starting(started);
+            if (started.start()) {
+                started.watch();
+                run = started;
+                runs.show();
+                if (scenario.name().isEmpty() && scenario.mode() != Scenario.Mode.REPLAY) {
+                    started.skipAll();
+                }
+                ready.complete(true);
+                started.drive(() -> false);
+            }
+        }
     }
 
-    private void record(Duration time, Control control) {
-        controls.add(new Moment(time, control));
+    @Override
+    public boolean wantsEnd() {
+        return ended || runs.wantsNext();
     }
 
     PageServer page() {
         return page;
     }
 
-    LiveTestbed live() {
-        return live;
+    /** Returns the latest run that has started. */
+    Run live() {
+        return run;
     }
 
-    Shown shown() {
-        return shown;
+    PeersNetwork peers() {
+        return (PeersNetwork) run.network();
     }
 
-    @Override
-    public Optional<String> file() {
-        return Optional.of(Recording.text(true, settings(file), controls));
-    }
-
-    @Override
-    public Optional<String> replay(String text) {
-        try {
-            Recording.parse(text.lines().toList());
-            return Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
-    }
-
-    @Override
-    public Optional<String> again(long seed) {
-        return Optional.empty();
+    /** Returns an overview that is built now. */
+    Overview fresh() {
+        Run current = run;
+        return current.ask(() -> {
+                    current.watch();
+                    return ((PeersNetwork) current.network()).overview();
+                })
+                .join();
     }
 
     @Override
     public void close() {
         ended = true;
         try {
-            thread.join(10_000);
+            thread.join(20_000);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         page.close();
-        job.close();
-        world.close();
     }
 }

@@ -3,6 +3,9 @@ package dev.starling.testbed.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.http.site.LocalServer;
+import dev.starling.internal.http.site.Token;
+import dev.starling.internal.http.site.WebAnswer;
 import dev.starling.testbed.observe.Observation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -198,7 +201,8 @@ final class PageServerAttackTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "10.0.0.1", "example.org", "*"})
     void nobody_else_is_served(String host) {
-        assertThatThrownBy(() -> PageServer.open(host, 0, bed.shown()))
+        assertThatThrownBy(() -> LocalServer.open(
+                        new LocalServer.Settings(host, 0, Token.random(), 1), _ -> WebAnswer.error(404, "none")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("this machine only");
     }

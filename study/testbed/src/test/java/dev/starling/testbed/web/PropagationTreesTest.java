@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.trace.Trace;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -161,8 +162,7 @@ final class PropagationTreesTest {
             }
         };
         try (Bed bed = Bed.simulated(4, 1)) {
-            Shown shown = new Shown(bed.live(), bed.shown().info(), SnapshotSource.NONE, pings, Runs.NONE);
-            assertThat(TestbedRoutes.traces(new PropagationTrees(bed.live().log()), shown, ""))
+            assertThat(PeersPanel.traces(new PropagationTrees(bed.live().log()), pings, ""))
                     .hasSize(200)
                     .last()
                     .extracting(TraceSource.Trace::name)

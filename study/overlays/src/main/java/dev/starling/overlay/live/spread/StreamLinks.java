@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +56,8 @@ public final class StreamLinks implements AutoCloseable {
     private final Receiver receiver;
     private final Map<Integer, Outgoing> outgoing = new TreeMap<>();
     private final Map<Integer, Integer> incoming = new TreeMap<>();
-    /** All open streams, which are reset on close. */
-    private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
+    /** All open streams, which are reset on close. Their order is fixed, so that a simulation repeats. */
+    private final Set<Stream> streams = new CopyOnWriteArraySet<>();
 
     private long dropped;
     private volatile boolean closed;

@@ -1,0 +1,69 @@
+package dev.starling.testbed.web;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.ObservationLog;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.URLConnection;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What several open pages are told. */
+@Timeout(120)
+final class PeersPanelTest {
+    /** A page that has been told everything, and reads on. */
+    private static BufferedReader page(Bed bed) throws IOException {
+        String[] address = bed.page().url().split("#token=", 2);
+        URLConnection connection = URI.create(address[0] + "api/events").toURL().openConnection();
+        connection.setRequestProperty("X-Starling-Token", address[1]);
+        BufferedReader events = new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
+        until(events, "\"type\":\"all\"");
+        return events;
+    }
+
+    private static String until(BufferedReader events, String words) throws IOException {
+        StringBuilder told = new StringBuilder();
+        for (String line = events.readLine(); line != null; line = events.readLine()) {
+            told.append(line);
+            if (line.contains(words)) {
+                break;
+            }
+        }
+        return told.toString();
+    }
+
+    @Test
+    void whoever_comes_late_is_told_of_the_seeds_whose_beginning_the_log_has_forgotten() throws IOException {
+        try (Bed bed = Bed.simulated(4, 1)) {
+            bed.live().submit("kill seed 2").join();
+            bed.live().submit("pause").join();
+            ObservationLog log = bed.live().log();
+            for (long end = log.count(); log.oldest() < end; ) {
+                log.saw(new Observation.Sent(1, -1, 0, 1, "PING", 10));
+            }
+            try (PeersPanel feed = new PeersPanel(bed.live(), bed.peers(), 1)) {
+                assertThat(new String(feed.fullState(), UTF_8))
+                        .containsPattern("\"seeds\":\\[\\[-1,[^]]*]]")
+                        .contains("[-1,0],[-1,1],[-1,2],[-1,3]");
+            }
+        }
+    }
+
+    @Test
+    void a_page_misses_no_change_when_another_one_opens() throws IOException {
+        try (Bed bed = Bed.simulated(8, 1);
+                BufferedReader first = page(bed)) {
+            for (int peer = 7; peer > 3; peer--) {
+                bed.live().submit("kill " + peer).join();
+                bed.fresh();
+                page(bed).close();
+                assertThat(until(first, "\"summary\":{\"peers\":" + peer)).contains("\"gone\":[" + peer + "]");
+            }
+        }
+    }
+}
