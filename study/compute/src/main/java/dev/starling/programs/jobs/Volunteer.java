@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ public final class Volunteer implements AutoCloseable {
     private final Consumer<? super VolunteerJob> listener;
     private final UnitExecutor executor;
     private final Set<PeerId> serving = ConcurrentHashMap.newKeySet();
-    private final Set<WorkStream> streams = ConcurrentHashMap.newKeySet();
+    private final Set<WorkStream> streams = new CopyOnWriteArraySet<>();
     private final Topic topic;
     private @Nullable Subscription membership;
     private @Nullable Subscription calls;
