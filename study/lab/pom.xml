@@ -9,7 +9,7 @@
   </parent>
   <artifactId>starling-lab</artifactId>
   <name>Starling Laboratory</name>
-  <description>Experiments that compare simulated overlays with published results.</description>
+  <description>Experiments that compare simulated networks with published results.</description>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -22,6 +22,10 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-filesharing</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-documents</artifactId>
     </dependency>
     <dependency>
       <groupId>org.knowm.xchart</groupId>

@@ -1,4 +1,4 @@
-from figures import numbers, results
+from figures import results
 from network import Network
 from waiting import expect
 
@@ -40,9 +40,9 @@ def distributed_hash_table(network: Network) -> None:
 
 def shared_state(network: Network) -> None:
     laptop = network.home('laptop')
-    equal, edits, writers = numbers(laptop.start('simulate documents'), r'# of \d+ peers have the same .* of # edits by # .* 0 words missing')
-    network.page.states('# peers make # edits', writers, edits)
-    network.page.states('all # copies are equal', equal)
+    run = results(laptop.start('simulate documents'))
+    network.page.states('# peers make # edits', run['editors'], run['edits'])
+    network.page.states('all # copies are equal', run['equal'])
     laptop.shell('curl -ksSfo /dev/null ' + laptop.start('cursors kitchen').shows(r'https?://\S+/kitchen'))
 
 

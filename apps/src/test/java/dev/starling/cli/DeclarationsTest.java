@@ -85,7 +85,10 @@ class DeclarationsTest {
         Set<Field> exempt = new HashSet<>();
         commands(PROGRAM).forEach(command -> {
             for (OptionSpec option : command.options()) {
-                Field field = (Field) option.userObject();
+                // The parameters of simulations have no fields, and no trait applies to them.
+                if (!(option.userObject() instanceof Field field)) {
+                    continue;
+                }
                 if (released.contains(command.qualifiedName() + " " + option.longestName())) {
                     exempt.add(field);
                 } else if (!field.isAnnotationPresent(OptionTraits.class)) {

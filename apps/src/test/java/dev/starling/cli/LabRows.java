@@ -32,7 +32,7 @@ final class LabRows {
                 row("lab manifest -- ping", "ping"),
                 row("lab manifest -- lab run everything", "everything"),
                 row("lab manifest -- simulate", "gossip"),
-                row("lab manifest -- simulate srp", "srp"),
+                row("lab manifest -- simulate nat-matrix", "nat-matrix"),
                 row("lab manifest -- simulate gossip --fanout 0", "fanout", "0"),
                 row("lab manifest --pods 0 -- simulate gossip", "--pods", "0"),
                 row("lab manifest --pods 11 -- simulate gossip", "--pods", "10", "11"),

@@ -71,6 +71,17 @@ class LabShareTest {
     }
 
     @Test
+    @Tag("large")
+    void complete_peers_keep_their_trace_hashes_and_a_repeated_pod_may_cost_more() throws IOException {
+        String hosts = "simulate hosts --peers 3 --runs 2";
+        pods(2, hosts);
+        String first = Files.readString(shares.resolve("pod-0"));
+        Files.writeString(shares.resolve("again"), first.replace("\"cpuSeconds\":\"", "\"cpuSeconds\":\"9"));
+        String alone = Cli.run(hosts.split(" ")).lines().getFirst();
+        assertThat(gather().out()).contains(", trace ").startsWith(alone.substring(0, alone.indexOf("CPU")));
+    }
+
+    @Test
     void a_pod_that_was_started_again_and_lines_of_others_do_no_harm() throws IOException {
         pods(2, GOSSIP);
         String first = Files.readString(shares.resolve("pod-0"));

@@ -142,7 +142,7 @@ class SimulateCommandTest {
             gossip --nat-hard 0.3 | --nat-hard is not an option of gossip; srp takes it
             --nat-hard 0.3 gossip | --nat-hard is not an option of gossip; srp takes it
             gossip --ttl=3 | --ttl is not an option of gossip; flood, gnutella and walks take it
-            hosts --security tls --cost | --cost is not an option of hosts; gossip, rumor,
+            nat-matrix --cost | --cost is not an option of nat-matrix; srp, gossip, rumor,
             gossip --version 0.6 | --gnutella is not an option of gossip; gnutella takes it
             tree --loss 0.1 | srp, gossip, rumor, flood, anti-entropy, bimodal, membership, snapshots and documents take it
             gossip --mod push | did you mean --mode?

@@ -85,20 +85,20 @@ class SimulateOverlaysTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --protocol gossip | --protocol must be hyparview, cyclon, seeds or swim
-            --protocol swim --view 3 | --view is not an option of swim
-            --protocol cyclon --replace on | --replace is not an option of cyclon
-            --protocol hyparview --suspicion on | --suspicion is not an option of hyparview
-            --protocol cyclon --view 5 --shuffle 6 | --shuffle (at most --view) must be from 1 to 5
-            --protocol hyparview --view 1 | --view must be from 2 to 1000
+            --protocol swim --view 3 | --view applies only with --protocol hyparview, cyclon or seeds
+            --protocol cyclon --replace on | --replace applies only with --protocol hyparview
+            --protocol hyparview --suspicion on | --suspicion applies only with --protocol swim
+            --protocol cyclon --view 5 --shuffle 6 | --shuffle must be from 1 to --view (5)
+            --protocol hyparview --view 1 | --view must be at least 2
             --protocol hyparview --refresh -1 | --refresh must be from 0 to 1000
             --protocol swim --peers 30000 | up to 20000 peers
             --protocol swim --slow-rounds 3 | has no effect without --slow
-            --protocol swim --suspicion off --lifeguard on | have no effect with --suspicion off
+            --protocol swim --suspicion off --lifeguard on | has no effect with --suspicion off
             --protocol swim --helpers -1 | --helpers must be at least 0
             --fail 1 | --fail must be at least 0 and less than 1
             --rounds 0 | --rounds must be from 1
-            --contacts 5000 | --contacts (at most --peers) must be from 0
-            --loss 2 | a fraction must be between 0 and 1
+            --contacts 5000 | --contacts must be from 0 to --peers (1000)
+            --loss 2 | --loss must be a fraction from 0 to 1
             --ttl 3 | --ttl is not an option of membership
             """)
     void a_knob_that_means_nothing_is_refused_with_the_reason(String options, String reason) {

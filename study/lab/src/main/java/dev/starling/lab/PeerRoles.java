@@ -17,7 +17,6 @@ public final class PeerRoles {
      * @param deadShare the fraction of peers that fail, rounded down; at least one peer stays alive
      */
     public PeerRoles(RunSeeds seeds, int peers, double deadShare) {
-        OptionRange.fractionBelowOne("--dead", deadShare);
         random = seeds.roles();
         this.peers = peers;
         dead = new boolean[peers];

@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -177,16 +175,6 @@ public abstract class CliCommand {
         return model().commandLine().getParseResult().matchedOptions().stream()
                 .map(OptionSpec::longestName)
                 .filter(name -> !configuration.providesForAllCommands(name))
-                .toList();
-    }
-
-    /** Returns the given options as one argument each, except the common ones and those named in {@code without}. */
-    protected final List<String> givenWords(Set<String> without) {
-        return model().commandLine().getParseResult().matchedOptions().stream()
-                .filter(option -> !without.contains(option.longestName()) && !isCommon(option))
-                .flatMap(option -> option.arity().max() == 0
-                        ? Stream.of(option.longestName())
-                        : option.originalStringValues().stream().map(value -> option.longestName() + "=" + value))
                 .toList();
     }
 

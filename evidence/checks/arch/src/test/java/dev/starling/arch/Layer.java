@@ -98,7 +98,7 @@ enum Layer {
             case SEED -> EnumSet.of(PLATFORM, NET, PEER, PROTOCOLS, CORE);
             case JUNIT -> EnumSet.of(PLATFORM, INSPECTOR, SEED, SIM, PEER, PROTOCOLS, CORE);
             case INSPECTOR -> EnumSet.of(NET, SIM, PEER, PROTOCOLS, CORE);
-            case LAB -> EnumSet.of(PLATFORM, SIM, OVERLAYS, PROTOCOLS, CORE);
+            case LAB -> EnumSet.of(PLATFORM, SIM, PEER, OVERLAYS, PROTOCOLS, CORE);
             case CLUSTER -> EnumSet.of(LAB, CORE);
             case TESTBED ->
                 EnumSet.of(

@@ -1,4 +1,4 @@
-/** {@code starling bench}, and the table that prints measurements. */
+/** {@code starling bench}, which measures a protocol on this machine. */
 @NullMarked
 package dev.starling.study.bench;
 

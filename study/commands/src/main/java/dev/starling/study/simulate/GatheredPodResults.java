@@ -113,7 +113,8 @@ final class GatheredPodResults implements Crew.Hand {
     }
 
     private void outcome(JsonNode node) {
-        Outcome outcome = new Outcome(node.path("seed").asLong());
+        Outcome outcome = new Outcome(node.path("seed").asLong())
+                .withTraceHash(node.path("traceHash").asString(""));
         for (Map.Entry<String, JsonNode> value : node.path("values").properties()) {
             String text = value.getValue().asString("");
             if (text.startsWith("[")) {

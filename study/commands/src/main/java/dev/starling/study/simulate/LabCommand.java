@@ -16,12 +16,12 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.lab.experiment.Catalogue;
 import dev.starling.lab.experiment.Claim;
-import dev.starling.lab.experiment.Comparison;
 import dev.starling.lab.experiment.Crew;
 import dev.starling.lab.experiment.Experiment;
 import dev.starling.lab.experiment.Outcome;
 import dev.starling.lab.experiment.Series;
 import dev.starling.lab.experiment.Summary;
+import dev.starling.lab.simulations.Comparison;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,6 +220,7 @@ public final class LabCommand extends ActionsCommand {
                     "Shows the copies per live peer, the fraction of live peers reached, and the hops or rounds needed.",
             footer = {"  starling lab compare --peers 10000 --dead 0.3"})
     static final class Compare extends CliCommand {
+        @Range(min = 8)
         @Option(
                 names = "--peers",
                 paramLabel = "N",

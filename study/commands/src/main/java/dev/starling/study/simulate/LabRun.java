@@ -127,7 +127,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
                         Locale.ROOT,
                         "\n  %-20s %s: claimed %s%s, measured %s (sd %s)",
                         LabReport.label(point),
-                        LabReport.quantity(finding.claim(), point),
+                        point.quantity(),
                         switch (point.relation()) {
                             case EQUAL -> "";
                             case AT_MOST -> "at most ";

@@ -3,19 +3,17 @@ package dev.starling.study.simulate;
 import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.JsonEvent.Inline;
 import dev.starling.lab.experiment.Outcome;
+import dev.starling.lab.experiment.Parameter;
+import dev.starling.lab.experiment.Simulation;
 import dev.starling.lab.experiment.Summary;
 import dev.starling.lab.experiment.Summary.Spread;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
@@ -23,7 +21,6 @@ import java.util.stream.Stream;
 /** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
 final class OutcomeFormatter {
     private static final int ROW_SHOWN = 12;
-    private static final Properties LABELS = labels();
 
     private OutcomeFormatter() {}
 
@@ -33,12 +30,12 @@ final class OutcomeFormatter {
         for (Outcome.Value value : outcome.values()) {
             values.put(value.name(), value.row() ? jsonNumbers(value.numbers()) : jsonNumber(value.number()));
         }
-        return new RunEvent(outcome.seed(), values);
+        return new RunEvent(outcome.seed(), values, JsonEvent.nonEmpty(outcome.traceHash()));
     }
 
     /** Formats the summary as JSON: the means under the values' names, then their distributions. */
-    static JsonEvent summary(Summary summary) {
-        Map<String, Double> means = new LinkedHashMap<>();
+    static JsonEvent summary(Simulation simulation, Summary summary, Map<String, Double> totals) {
+        Map<String, Number> means = new LinkedHashMap<>();
         Map<String, Integer> missing = new LinkedHashMap<>();
         for (Spread spread : summary.spreads()) {
             means.put(meanName(spread), spread.mean());
@@ -46,12 +43,14 @@ final class OutcomeFormatter {
                 missing.put(spread.name(), spread.missing());
             }
         }
+        new TreeMap<>(totals).forEach((name, total) -> means.put(name, jsonNumber(total)));
         Map<String, List<Number>> rows = new LinkedHashMap<>();
         summary.rows().forEach((name, row) -> rows.put(name, jsonNumbers(row)));
         return new SummaryEvent(
                 summary.runs(),
                 means,
                 rows,
+                parameters(simulation),
                 byName(summary, Spread::sd),
                 byName(summary, Spread::min),
                 byName(summary, Spread::p50),
@@ -59,6 +58,21 @@ final class OutcomeFormatter {
                 byName(summary, Spread::p99),
                 byName(summary, Spread::max),
                 missing);
+    }
+
+    /** Returns the parameters in effect, by the names of their options without the dashes. */
+    private static Map<String, Object> parameters(Simulation simulation) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (Parameter parameter : simulation.parameters()) {
+            if (!parameter.text().isEmpty()) {
+                values.put(
+                        parameter.name().substring("--".length()),
+                        parameter.value() instanceof Number number
+                                ? jsonNumber(number.doubleValue())
+                                : parameter.text());
+            }
+        }
+        return values;
     }
 
     /** Returns the field for a mean. The summary's field "missing" counts the runs that lack a value. */
@@ -85,10 +99,10 @@ final class OutcomeFormatter {
     }
 
     /** Formats one run as text. */
-    static String text(String simulation, Outcome outcome) {
-        StringJoiner parts = new StringJoiner("; ", "seed " + outcome.seed() + ": ", "");
+    static String text(Simulation simulation, Outcome outcome) {
+        StringJoiner parts = new StringJoiner("; ", "seed " + outcome.seed() + trace(outcome) + ": ", "");
         for (Outcome.Value value : outcome.values()) {
-            String label = label(simulation, value.name()).orElse(value.name());
+            String label = simulation.label(value.name());
             if (value.row()) {
                 parts.add(label + " = " + row(value.numbers()));
             } else if (Double.isFinite(value.number())) {
@@ -99,7 +113,7 @@ final class OutcomeFormatter {
     }
 
     /** Formats the summary as text, with each value's label and its name. A value that does not vary is printed without statistics. */
-    static String text(String simulation, Summary summary) {
+    static String text(Simulation simulation, Summary summary, Outcome first) {
         Map<Spread, String> shown = new LinkedHashMap<>();
         for (Spread spread : summary.spreads()) {
             if (spread.missing() < summary.runs() && Double.isFinite(spread.mean())) {
@@ -115,7 +129,10 @@ final class OutcomeFormatter {
                 .mapToInt(String::length)
                 .max()
                 .orElse(0);
-        StringJoiner lines = new StringJoiner("\n", runs(summary.runs()) + ":\n", "");
+        StringJoiner lines = new StringJoiner(
+                "\n",
+                runs(summary.runs()) + (summary.runs() == 1 ? trace(first) : "") + ":\n",
+                "\nTo repeat: " + simulation.command(first.seed(), summary.runs()));
         for (Map.Entry<Spread, String> row : shown.entrySet()) {
             Spread spread = row.getKey();
             String label = row.getValue() + " ".repeat(width - row.getValue().length());
@@ -142,22 +159,12 @@ final class OutcomeFormatter {
         return lines.toString();
     }
 
-    private static String heading(String simulation, String name) {
-        return label(simulation, name).map(label -> label + " (" + name + ")").orElse(name);
+    private static String trace(Outcome outcome) {
+        return outcome.traceHash().isEmpty() ? "" : ", trace " + outcome.traceHash();
     }
 
-    private static Optional<String> label(String simulation, String name) {
-        return Optional.ofNullable(LABELS.getProperty(simulation + "." + name, LABELS.getProperty(name)));
-    }
-
-    private static Properties labels() {
-        Properties labels = new Properties();
-        try (InputStream in = Objects.requireNonNull(OutcomeFormatter.class.getResourceAsStream("labels.properties"))) {
-            labels.load(in);
-            return labels;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static String heading(Simulation simulation, String name) {
+        return simulation.label(name) + " (" + name + ")";
     }
 
     private static String row(double[] numbers) {
@@ -176,16 +183,17 @@ final class OutcomeFormatter {
         return String.format(Locale.ROOT, Math.abs(number) < 0.01 ? "%.2e" : "%.4g", number);
     }
 
-    static String runs(int count) {
+    private static String runs(int count) {
         return count + (count == 1 ? " run" : " runs");
     }
 
-    record RunEvent(long seed, @Inline Map<String, Object> values) implements JsonEvent {}
+    record RunEvent(long seed, @Inline Map<String, Object> values, Optional<String> traceHash) implements JsonEvent {}
 
     record SummaryEvent(
             int runs,
-            @Inline Map<String, Double> means,
+            @Inline Map<String, Number> means,
             @Inline Map<String, List<Number>> rows,
+            Map<String, Object> parameters,
             Map<String, Number> sd,
             Map<String, Number> min,
             Map<String, Number> p50,

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
@@ -52,7 +53,7 @@ record PodAssignment(List<String> command, List<Sweep> sweeps, int pods) {
     private static JsonEvent json(List<String> words, Outcome outcome) {
         Map<String, String> values = new LinkedHashMap<>();
         outcome.values().forEach(value -> values.put(value.name(), text(value)));
-        return new OutcomeEvent(words, outcome.seed(), values);
+        return new OutcomeEvent(words, outcome.seed(), values, JsonEvent.nonEmpty(outcome.traceHash()));
     }
 
     /** Formats a value as Java does, which preserves NaN and infinity. */
@@ -62,5 +63,6 @@ record PodAssignment(List<String> command, List<Sweep> sweeps, int pods) {
 
     record ShareEvent(int pod, int pods, String starling, List<String> command) implements JsonEvent {}
 
-    record OutcomeEvent(List<String> of, long seed, Map<String, String> values) implements JsonEvent {}
+    record OutcomeEvent(List<String> of, long seed, Map<String, String> values, Optional<String> traceHash)
+            implements JsonEvent {}
 }

@@ -4,8 +4,12 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
+import dev.starling.lab.experiment.Experiment;
+import dev.starling.lab.experiment.Simulation;
+import dev.starling.lab.simulations.Simulations;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,43 +25,15 @@ import picocli.CommandLine.Parameters;
             "Each simulation takes --peers, --runs, --seed and options of its own, which its --help explains.",
             "",
             "Prints one line per run, each with its own random seed, and then a summary with the mean, sd, min, p50, p90, p99"
-                    + " and max of each value. A single run prints each value once. The same options and seed always give the same results, on any number of threads."
+                    + " and max of each value. A single run prints each value once. The same options and random seed always give the same results, on any number of threads."
                     + " The manual's page \"Results of the simulations\" defines the values."
         },
         footer = {
             "  starling simulate gossip --help      the options of one, and more examples",
-            "  starling simulate srp --peers 128 --seeds 5 --nat-hard 0.3 --subscribers 0.5 --loss 0.01"
+            "  starling simulate srp --peers 128 --runs 5 --nat-hard 0.3 --subscribers 0.5 --loss 0.01"
         })
 public final class SimulateCommand extends CliCommand {
     static final String NAME = "simulate";
-
-    /** The simulations. A new one is one line here. */
-    private static final Commands SIMULATIONS = new Commands(List.of(
-            new Commands.Entry("srp", SrpSimulation::new),
-            new Commands.Entry("srp-claims", SrpClaimsSimulation::new),
-            new Commands.Entry("gossip", GossipSimulation::new),
-            new Commands.Entry("rumor", RumorSimulation::new),
-            new Commands.Entry("flood", FloodSimulation::new),
-            new Commands.Entry("tree", TreeSimulation::new, List.of("spanning-tree")),
-            new Commands.Entry("anti-entropy", AntiEntropySimulation::new),
-            new Commands.Entry("bimodal", BimodalSimulation::new),
-            new Commands.Entry("membership", MembershipSimulation::new),
-            new Commands.Entry("gnutella", GnutellaSimulation::new),
-            new Commands.Entry("napster", NapsterSimulation::new),
-            new Commands.Entry("walks", WalksSimulation::new),
-            new Commands.Entry("freeriders", FreeRidersSimulation::new),
-            new Commands.Entry("reputation", ReputationSimulation::new),
-            new Commands.Entry("volunteers", VolunteersSimulation::new),
-            new Commands.Entry("kademlia", KademliaSimulation::new, List.of("dht")),
-            new Commands.Entry("anonymity", AnonymitySimulation::new),
-            new Commands.Entry("snapshots", SnapshotSimulation::new, List.of("chandy-lamport")),
-            new Commands.Entry("hosts", HostsSimulation::new),
-            new Commands.Entry("topics", TopicsSimulation::new, List.of("gossipsub")),
-            new Commands.Entry("documents", DocumentsSimulation::new),
-            new Commands.Entry("nat-matrix", NatMatrixSimulation::new),
-            new Commands.Entry("nat-mix", NatMixSimulation::new),
-            new Commands.Entry("nat-changes", NatChangesSimulation::new),
-            new Commands.Entry("nat-aims", NatAimsSimulation::new)));
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The simulation to run.")
     private String name = "";
@@ -68,7 +44,20 @@ public final class SimulateCommand extends CliCommand {
 
     @Override
     public Commands subcommands() {
-        return SIMULATIONS;
+        return new Commands(Simulations.ALL.stream()
+                .map(entry -> new Commands.Entry(entry.name(), shell -> command(shell, entry), entry.aliases()))
+                .toList());
+    }
+
+    private static SimulationCommand command(Shell shell, Simulations.Entry entry) {
+        Simulation defaults = entry.create(Map.of());
+        if (defaults instanceof Experiment) {
+            return new ExperimentCommand(shell, entry, defaults);
+        }
+        return defaults.parameters().stream()
+                        .anyMatch(parameter -> parameter.name().equals("--peers"))
+                ? new SurveyCommand(shell, entry, defaults)
+                : new SurveyCommand.OfTwoPeers(shell, entry, defaults);
     }
 
     /**
@@ -95,21 +84,20 @@ public final class SimulateCommand extends CliCommand {
      * @throws IllegalArgumentException if there is no such simulation
      * @throws CommandLine.ParameterException if its options are invalid
      */
-    static ExperimentSimulation parseSimulation(Shell shell, List<String> words) {
+    static ExperimentCommand parseSimulation(Shell shell, List<String> words) {
         SimulateCommand whole = new SimulateCommand(shell);
-        Commands.Entry entry = words.isEmpty() ? null : SIMULATIONS.find(words.getFirst());
+        Commands.Entry entry = words.isEmpty() ? null : whole.subcommands().find(words.getFirst());
         if (entry == null) {
             throw new IllegalArgumentException(
                     "the name of a simulation must follow directly after simulate; choose one of "
-                            + String.join(", ", SIMULATIONS.names()));
+                            + String.join(", ", whole.subcommands().names()));
         }
-        if (!(entry.make().apply(shell) instanceof ExperimentSimulation simulation)) {
+        if (!(entry.make().apply(shell) instanceof ExperimentCommand simulation)) {
             throw new IllegalArgumentException("this simulation runs on one machine only; its runs"
                     + " cannot be shared among pods or cluster members; run it directly with 'starling simulate'");
         }
         new CommandLine(simulation)
                 .setCommandName("starling " + NAME + " " + entry.name())
-                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .parseArgs(whole.rewriteLegacyArguments(words.subList(1, words.size()))
                         .toArray(String[]::new));
@@ -121,8 +109,10 @@ public final class SimulateCommand extends CliCommand {
     public int run(Console console) {
         throw usage(
                 name.isEmpty()
-                        ? "missing simulation: specify one of " + String.join(", ", SIMULATIONS.names())
-                        : "there is no simulation \"" + name + "\"" + SIMULATIONS.suggestionFor(name));
+                        ? "missing simulation: specify one of "
+                                + String.join(", ", subcommands().names())
+                        : "there is no simulation \"" + name + "\""
+                                + subcommands().suggestionFor(name));
     }
 
     /** Removes the simulations' options, which their own help pages describe. */

@@ -1,22 +1,19 @@
 package dev.starling.lab.claims;
 
-import dev.starling.lab.experiment.AnonymityExperiment;
-import dev.starling.lab.experiment.AnonymityExperiment.Protocol;
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
+import dev.starling.lab.experiment.Experiment;
 import dev.starling.lab.experiment.GraphKind;
-import dev.starling.lab.experiment.ReputationExperiment;
-import dev.starling.lab.experiment.SwarmExperiment;
-import dev.starling.overlay.swarming.SwarmingConfig;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Claims about free riders, reputation, peer removal and anonymity. */
 public final class BehaviourClaims implements ClaimSource {
-    private static final GraphKind EIGHT = new GraphKind(GraphKind.Kind.REGULAR, 8);
 
     @Override
     public String subject() {
@@ -81,17 +78,12 @@ public final class BehaviourClaims implements ClaimSource {
                         + " about 10 % of the peers are removed.");
     }
 
-    private static SwarmExperiment steady(double freeRiders, SwarmingConfig config) {
-        return SwarmExperiment.of(freeRiders)
-                .config(new SwarmingConfig(
-                        800,
-                        config.slots(),
-                        config.rechokeEvery(),
-                        config.optimisticRounds(),
-                        config.selection(),
-                        config.reciprocal(),
-                        config.neighboursMax()))
-                .swarm(100, 0, 0.5);
+    private static Experiment steady(double freeRiders, String choking) {
+        return experiment(
+                "freeriders --peers 100 --pieces 800 --initial-seeds 0 --head-start 0.5 --free-riders",
+                freeRiders,
+                "--choking",
+                choking);
     }
 
     private static Claim titForTat() {
@@ -100,7 +92,7 @@ public final class BehaviourClaims implements ClaimSource {
             points.add(new Point(
                     "free riders=" + riders,
                     riders,
-                    steady(riders, SwarmingConfig.DEFAULT),
+                    steady(riders, "tit-for-tat"),
                     2,
                     "riderRate",
                     (1 - riders) / 5,
@@ -123,9 +115,6 @@ public final class BehaviourClaims implements ClaimSource {
     }
 
     private static Claim noChoking() {
-        SwarmingConfig usual = SwarmingConfig.DEFAULT;
-        SwarmingConfig randomUnchoking = new SwarmingConfig(
-                usual.pieces(), 4, usual.rechokeEvery(), 3, usual.selection(), false, usual.neighboursMax());
         return new Claim(
                 "no-choking",
                 "With random unchoking, free riders download as fast as contributors",
@@ -134,8 +123,7 @@ public final class BehaviourClaims implements ClaimSource {
                 "as for the claim tit-for-tat, with φ = 0.3",
                 "0.1",
                 "fraction φ of free riders",
-                List.of(new Point(
-                        "free riders=0.3", 0.3, steady(0.3, randomUnchoking), 2, "handicap", 1, Relation.EQUAL, 0.1)),
+                List.of(new Point("free riders=0.3", 0.3, steady(0.3, "none"), 2, "handicap", 1, Relation.EQUAL, 0.1)),
                 Verdict.DOES_NOT_HOLD,
                 null);
     }
@@ -146,9 +134,11 @@ public final class BehaviourClaims implements ClaimSource {
             points.add(new Point(
                     "λ=" + arrivals,
                     Math.log10(arrivals),
-                    SwarmExperiment.of(0)
-                            .swarm(Math.clamp(Math.round(arrivals * 2000), 60, 1000), 1, 0)
-                            .arrivals(arrivals),
+                    experiment(
+                            "freeriders --free-riders 0 --head-start 0 --arrivals",
+                            arrivals,
+                            "--peers",
+                            Math.clamp(Math.round(arrivals * 2000), 60, 1000)),
                     2,
                     "contributorSeconds",
                     200,
@@ -183,7 +173,7 @@ public final class BehaviourClaims implements ClaimSource {
                         new Point(
                                 "5 pre-trusted",
                                 5,
-                                new ReputationExperiment(ReputationExperiment.Method.EIGENTRUST, 200, 0.3, 5, 12),
+                                experiment("reputation --peers 200 --polluters 0.3 --pre-trusted 5"),
                                 3,
                                 "polluterTrust",
                                 0.1,
@@ -192,7 +182,7 @@ public final class BehaviourClaims implements ClaimSource {
                         new Point(
                                 "none",
                                 0,
-                                new ReputationExperiment(ReputationExperiment.Method.EIGENTRUST, 200, 0.3, 0, 12),
+                                experiment("reputation --peers 200 --polluters 0.3 --pre-trusted 0"),
                                 3,
                                 "polluterTrust",
                                 0.3,
@@ -208,7 +198,7 @@ public final class BehaviourClaims implements ClaimSource {
             points.add(new Point(
                     "spies=" + spies,
                     spies,
-                    AnonymityExperiment.among(Protocol.FLOOD, EIGHT, 2000, spies),
+                    experiment("anonymity --spread flood --graph regular:8 --peers 2000 --spies", spies),
                     10,
                     "precision",
                     1 - Math.pow(1 - spies, 8),
@@ -234,7 +224,7 @@ public final class BehaviourClaims implements ClaimSource {
             points.add(new Point(
                     "spies=" + spies,
                     spies,
-                    AnonymityExperiment.among(Protocol.DANDELION, EIGHT, 2000, spies),
+                    experiment("anonymity --spread dandelion --graph regular:8 --peers 2000 --spies", spies),
                     10,
                     "precision",
                     spies,

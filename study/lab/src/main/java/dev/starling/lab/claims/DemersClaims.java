@@ -1,5 +1,7 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.Theory;
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
@@ -8,7 +10,6 @@ import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
 import dev.starling.lab.experiment.Experiment;
 import dev.starling.lab.experiment.Outcome;
-import dev.starling.lab.experiment.RumorExperiment;
 import dev.starling.overlay.epidemic.rumor.RumorConfig.Variant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +43,9 @@ public final class DemersClaims implements ClaimSource {
         return List.of(equation(), exponential(), tableOne(), tableTwo(), tableThree());
     }
 
-    private static RumorExperiment rumor(Variant variant, boolean feedback, boolean counter, int k) {
-        return new RumorExperiment(variant, feedback, counter, k, 1000, 0);
+    private static Experiment rumor(Variant variant, boolean feedback, boolean counter, int k) {
+        return experiment(
+                "rumor --peers 1000 --variant", variant, "--feedback", feedback, "--counter", counter, "--k", k);
     }
 
     private static Claim equation() {
@@ -78,10 +80,10 @@ public final class DemersClaims implements ClaimSource {
         for (boolean feedback : new boolean[] {true, false}) {
             for (boolean counter : new boolean[] {true, false}) {
                 Experiment rumor = rumor(Variant.PUSH, feedback, counter, 2);
-                Experiment excess = seed -> {
+                Experiment excess = new Derived("difference", "s − e^(−m)", seed -> {
                     Outcome run = rumor.run(seed);
-                    return new Outcome(seed).with("difference", run.number("residue") - run.number("expMinusTraffic"));
-                };
+                    return run.number("residue") - run.number("expMinusTraffic");
+                });
                 String label = (feedback ? "feedback" : "blind") + ", " + (counter ? "counter" : "coin");
                 points.add(new Point(label, points.size(), excess, RUNS, "difference", 0, Relation.EQUAL, 0.01));
             }

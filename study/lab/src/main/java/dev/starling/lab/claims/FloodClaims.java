@@ -1,13 +1,13 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.Theory;
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.FloodExperiment;
-import dev.starling.lab.experiment.GraphKind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,17 +37,13 @@ public final class FloodClaims implements ClaimSource {
         return List.of(count(), bound(), ritter(), percolation());
     }
 
-    private static FloodExperiment regular(int degree, int peers) {
-        return FloodExperiment.over(new GraphKind(GraphKind.Kind.REGULAR, degree), peers);
-    }
-
     private static Claim count() {
         List<Point> points = new ArrayList<>();
         for (int degree : new int[] {3, 4, 6, 8, 16}) {
             points.add(new Point(
                     "d=" + degree,
                     degree,
-                    regular(degree, 10_000),
+                    experiment("flood --peers 10000 --graph", "regular:" + degree),
                     10,
                     "messages",
                     10_000.0 * (degree - 1) + 1,
@@ -73,7 +69,14 @@ public final class FloodClaims implements ClaimSource {
         for (int ttl = 1; ttl <= 8; ttl++) {
             double tree = 4 * (Math.pow(3, ttl) - 1) / 2;
             points.add(new Point(
-                    "T=" + ttl, ttl, regular(4, 10_000).ttl(ttl).floods(20), 5, "reach", tree, Relation.AT_MOST, 0.5));
+                    "T=" + ttl,
+                    ttl,
+                    experiment("flood --graph regular:4 --peers 10000 --messages 20 --ttl", ttl),
+                    5,
+                    "reach",
+                    tree,
+                    Relation.AT_MOST,
+                    0.5));
         }
         return new Claim(
                 "flood-bound",
@@ -94,7 +97,7 @@ public final class FloodClaims implements ClaimSource {
             points.add(new Point(
                     "N=" + peers,
                     Math.log10(peers),
-                    regular(4, peers).ttl(7).floods(20),
+                    experiment("flood --graph regular:4 --ttl 7 --messages 20 --peers", peers),
                     5,
                     "reach",
                     4372,
@@ -122,7 +125,7 @@ public final class FloodClaims implements ClaimSource {
                     "dead=" + dead,
                     dead,
                     // The square of the giant component's size, because both source and receiver must be in it.
-                    regular(6, 20_000).dead(dead).floods(40),
+                    experiment("flood --graph regular:6 --peers 20000 --messages 40 --dead", dead),
                     12,
                     "reachShare",
                     Math.pow(Theory.percolation(6, 1 - dead), 2),

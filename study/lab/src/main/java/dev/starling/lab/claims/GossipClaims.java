@@ -1,5 +1,7 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.Theory;
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
@@ -7,9 +9,6 @@ import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
 import dev.starling.lab.experiment.Experiment;
-import dev.starling.lab.experiment.GossipExperiment;
-import dev.starling.lab.experiment.Outcome;
-import dev.starling.overlay.epidemic.gossip.GossipConfig.Mode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,14 +36,22 @@ public final class GossipClaims implements ClaimSource {
                 pushRounds(), growth(), pushPull(), doubled(), lossRatio(), infectAndDie(), atomicDelivery(), dead());
     }
 
-    private static GossipExperiment push(int peers, int fanout) {
-        return GossipExperiment.among(peers, Mode.PUSH, fanout);
+    private static Experiment push(int peers, int fanout) {
+        return experiment("gossip --mode push --peers", peers, "--fanout", fanout);
     }
 
-    /** Returns an experiment that measures the ratio of one value between two experiments, seed by seed. */
-    private static Experiment ratio(Experiment over, Experiment under, String number) {
-        return seed -> new Outcome(seed)
-                .with("ratio", over.run(seed).number(number) / under.run(seed).number(number));
+    private static Experiment pushOnce(int peers, int fanout) {
+        return experiment("gossip --mode push --policy die --peers", peers, "--fanout", fanout);
+    }
+
+    /** Returns an experiment that divides a value of push gossip with a fault by the same value without it, seed by seed. */
+    private static Experiment ratio(int fanout, String fault, String number, String label) {
+        Experiment faulty = experiment("gossip --mode push --peers", N, "--fanout", fanout, fault);
+        Experiment plain = push(N, fanout);
+        return new Derived(
+                "ratio",
+                label,
+                seed -> faulty.run(seed).number(number) / plain.run(seed).number(number));
     }
 
     private static Claim pushRounds() {
@@ -101,7 +108,7 @@ public final class GossipClaims implements ClaimSource {
             points.add(new Point(
                     "N=" + peers,
                     Math.log10(peers),
-                    GossipExperiment.among(peers, Mode.PUSH_PULL, 1),
+                    experiment("gossip --mode push-pull --fanout 1 --peers", peers),
                     10,
                     "roundsToAll",
                     rounds,
@@ -127,7 +134,7 @@ public final class GossipClaims implements ClaimSource {
             points.add(new Point(
                     "f=" + fanout,
                     fanout,
-                    ratio(push(N, fanout).loss(0.5), push(N, fanout), "roundsToAll"),
+                    ratio(fanout, "--loss 0.5", "roundsToAll", "Rounds relative to no loss"),
                     20,
                     "ratio",
                     2,
@@ -155,7 +162,7 @@ public final class GossipClaims implements ClaimSource {
             points.add(new Point(
                     "f=" + fanout,
                     fanout,
-                    ratio(push(N, fanout).loss(0.5), push(N, fanout), "roundsToAll"),
+                    ratio(fanout, "--loss 0.5", "roundsToAll", "Rounds relative to no loss"),
                     20,
                     "ratio",
                     ratio,
@@ -181,7 +188,7 @@ public final class GossipClaims implements ClaimSource {
             points.add(new Point(
                     "f=" + fanout,
                     fanout,
-                    push(N, fanout).forever(false),
+                    pushOnce(N, fanout),
                     10,
                     "reach",
                     Theory.infectAndDieReach(fanout),
@@ -205,7 +212,7 @@ public final class GossipClaims implements ClaimSource {
     private static Claim atomicDelivery() {
         List<Point> points = new ArrayList<>();
         for (int fanout = 5; fanout <= 11; fanout++) {
-            Experiment reachedAll = all(push(1000, fanout).forever(false));
+            Experiment reachedAll = all(pushOnce(1000, fanout));
             points.add(new Point(
                     "f=" + fanout,
                     fanout,
@@ -230,7 +237,10 @@ public final class GossipClaims implements ClaimSource {
     }
 
     private static Experiment all(Experiment experiment) {
-        return seed -> new Outcome(seed).with("everybody", experiment.run(seed).number("reach") == 1 ? 1 : 0);
+        return new Derived(
+                "everybody",
+                "Share of runs that reach all peers",
+                seed -> experiment.run(seed).number("reach") == 1 ? 1 : 0);
     }
 
     private static Claim dead() {
@@ -239,7 +249,7 @@ public final class GossipClaims implements ClaimSource {
             points.add(new Point(
                     "f=" + fanout,
                     fanout,
-                    ratio(push(N, fanout).dead(0.5), push(N, fanout), "messagesPerPeer"),
+                    ratio(fanout, "--dead 0.5", "messagesPerPeer", "Messages per live peer relative to no failures"),
                     40,
                     "ratio",
                     2,

@@ -1,13 +1,14 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.EclipseExperiment;
-import dev.starling.lab.experiment.KademliaExperiment;
-import dev.starling.lab.experiment.KademliaHopsExperiment;
+import dev.starling.lab.experiment.Experiment;
+import dev.starling.lab.simulations.KademliaHopsExperiment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,7 +38,7 @@ public final class KademliaClaims implements ClaimSource {
             points.add(new Point(
                     "N=" + peers,
                     Math.log10(peers),
-                    new KademliaHopsExperiment(peers, 10, 3, 200),
+                    experiment("kademlia --measure hops --paths 3 --searches 200 --peers", peers),
                     3,
                     "hopsMean",
                     expected,
@@ -58,7 +59,7 @@ public final class KademliaClaims implements ClaimSource {
     }
 
     private static Claim churn() {
-        KademliaExperiment halved = new KademliaExperiment(300, 0.5, 10, 200);
+        Experiment halved = experiment("kademlia --peers 300 --churn 0.5 --minutes 10 --searches 200");
         return new Claim(
                 "kademlia-churn",
                 "Lookups succeed although half of the nodes are replaced per hour",
@@ -82,7 +83,14 @@ public final class KademliaClaims implements ClaimSource {
                 "0.05",
                 "number of hostile nodes",
                 List.of(new Point(
-                        "20", 20, new EclipseExperiment(300, 20, true, 50), 2, "success", 1, Relation.AT_LEAST, 0.05)),
+                        "20",
+                        20,
+                        experiment("kademlia --measure eclipse --peers 300 --hostile 20 --searches 50"),
+                        2,
+                        "success",
+                        1,
+                        Relation.AT_LEAST,
+                        0.05)),
                 Verdict.DOES_NOT_HOLD,
                 null);
     }

@@ -1,19 +1,14 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.Theory;
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.MembershipExperiment;
-import dev.starling.lab.experiment.MembershipKnobs;
-import dev.starling.lab.experiment.MembershipProtocol;
-import dev.starling.lab.experiment.Slowness;
-import dev.starling.lab.membership.MembershipNetwork;
-import dev.starling.overlay.membership.hyparview.HyParViewConfig;
-import dev.starling.overlay.membership.swim.SwimConfig;
-import dev.starling.overlay.membership.swim.SwimConfig.Lifeguard;
+import dev.starling.lab.experiment.Experiment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,12 +46,12 @@ public final class MembershipClaims implements ClaimSource {
                 lifeguard());
     }
 
-    private static MembershipExperiment hyParView(HyParViewConfig config) {
-        return MembershipExperiment.of(new MembershipProtocol.HyParView(config), N);
+    private static Experiment hyParView(String options) {
+        return experiment("membership --protocol hyparview --peers", N, options);
     }
 
     private static Claim hyParViewGraph() {
-        MembershipExperiment whole = hyParView(MembershipKnobs.hyParView());
+        Experiment whole = hyParView("--fail 0");
         List<Point> points = List.of(
                 new Point("connected", 0, whole, 3, "connected", 1, Relation.EQUAL, 1e-9),
                 new Point("degree", 1, whole, 3, "degree", 5, Relation.EQUAL, 0.05),
@@ -79,11 +74,8 @@ public final class MembershipClaims implements ClaimSource {
     }
 
     private static Claim hyParViewReplaces() {
-        HyParViewConfig config = MembershipKnobs.hyParView()
-                .times(MembershipNetwork.ROUND_NS, MembershipNetwork.ROUND_NS / 10, HyParViewConfig.NEVER);
-        MembershipExperiment with = hyParView(config).rounds(5, 5);
-        MembershipExperiment without =
-                hyParView(config.replaceDisconnected(false)).rounds(5, 5);
+        Experiment with = hyParView("--refresh 0 --rounds 5 --heal-rounds 5 --replace on");
+        Experiment without = hyParView("--refresh 0 --rounds 5 --heal-rounds 5 --replace off");
         List<Point> points = List.of(
                 new Point("with", 0, with, 6, "connected", 1, Relation.EQUAL, 1e-9),
                 new Point("without", 1, without, 6, "connected", 0, Relation.EQUAL, 0.34));
@@ -102,7 +94,7 @@ public final class MembershipClaims implements ClaimSource {
     }
 
     private static Claim hyParViewHalf() {
-        MembershipExperiment half = hyParView(MembershipKnobs.hyParView()).fail(0.5);
+        Experiment half = hyParView("--fail 0.5");
         List<Point> points = List.of(
                 new Point("first item", 0, half, 3, "floodReach", 0.999, Relation.AT_LEAST, 0.002),
                 new Point("healed", 1, half, 3, "floodReachHealed", 1, Relation.EQUAL, 0.0005));
@@ -124,7 +116,7 @@ public final class MembershipClaims implements ClaimSource {
     private static Claim hyParViewMost() {
         List<Point> points = new ArrayList<>();
         for (double dead : new double[] {0.8, 0.9}) {
-            MembershipExperiment most = hyParView(MembershipKnobs.hyParView()).fail(dead);
+            Experiment most = hyParView("--fail " + dead);
             points.add(new Point("first, dead=" + dead, dead, most, 3, "floodReach", 0.9, Relation.AT_LEAST, 0.03));
             points.add(new Point(
                     "healed, dead=" + dead, dead, most, 3, "floodReachHealed", 0.99, Relation.AT_LEAST, 0.01));
@@ -143,9 +135,8 @@ public final class MembershipClaims implements ClaimSource {
                 null);
     }
 
-    private static MembershipExperiment cyclon() {
-        return MembershipExperiment.of(new MembershipProtocol.Cyclon(MembershipKnobs.cyclon()), N)
-                .rounds(60, 1);
+    private static Experiment cyclon() {
+        return experiment("membership --protocol cyclon --rounds 60 --heal-rounds 1 --peers", N);
     }
 
     private static Claim cyclonRandom() {
@@ -185,16 +176,15 @@ public final class MembershipClaims implements ClaimSource {
                 null);
     }
 
-    private static MembershipExperiment swim(SwimConfig config, int peers) {
-        return MembershipExperiment.of(new MembershipProtocol.Swim(config), peers);
+    private static Experiment swim(int peers, String options) {
+        return experiment("membership --protocol swim --peers", peers, options);
     }
 
     private static Claim swimDetection() {
         double expected = Math.E / (Math.E - 1);
         List<Point> points = new ArrayList<>();
         for (int peers : new int[] {50, 200, 1000}) {
-            MembershipExperiment one =
-                    swim(MembershipKnobs.swim(), peers).fail(1.01 / peers).rounds(2, 20);
+            Experiment one = swim(peers, "--rounds 2 --heal-rounds 20 --fail " + 1.01 / peers);
             points.add(new Point("N=" + peers, peers, one, 400, "detectionPeriods", expected, Relation.EQUAL, 0.15));
         }
         return new Claim(
@@ -212,10 +202,8 @@ public final class MembershipClaims implements ClaimSource {
     }
 
     private static Claim swimSuspicion() {
-        SwimConfig config = MembershipKnobs.swim();
-        MembershipExperiment with = swim(config, 100).loss(0.1).rounds(1, 200);
-        MembershipExperiment without =
-                swim(config.suspicion(false, 4, Lifeguard.OFF), 100).loss(0.1).rounds(1, 200);
+        Experiment with = swim(100, "--loss 0.1 --rounds 1 --heal-rounds 200 --suspicion on");
+        Experiment without = swim(100, "--loss 0.1 --rounds 1 --heal-rounds 200 --suspicion off");
         // In each period each member is probed once on average.
         double judged = -100 * Math.expm1(-201 * Theory.swimMiss(0.1, 3));
         List<Point> points = List.of(
@@ -236,15 +224,9 @@ public final class MembershipClaims implements ClaimSource {
     }
 
     private static Claim lifeguard() {
-        SwimConfig config = MembershipKnobs.swim();
-        MembershipExperiment guarded = swim(config.suspicion(true, 5, Lifeguard.ON), 128)
-                .rounds(5, 300)
-                .through(0, new Slowness(0.1, 20));
-        LazyDouble plain = new LazyDouble(() -> swim(config.suspicion(true, 5, Lifeguard.OFF), 128)
-                .rounds(5, 300)
-                .through(0, new Slowness(0.1, 20))
-                .run(1)
-                .number("falsePositivesHealthy"));
+        String slow = "--suspicion-factor 5 --rounds 5 --heal-rounds 300 --slow 0.1 --slow-rounds 20";
+        Experiment guarded = swim(128, slow + " --lifeguard on");
+        LazyDouble plain = new LazyDouble(() -> swim(128, slow).run(1).number("falsePositivesHealthy"));
         List<Point> points = List.of(new Point(
                 "slow=0.1",
                 0.1,

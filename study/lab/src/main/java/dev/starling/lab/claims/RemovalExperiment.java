@@ -1,6 +1,5 @@
 package dev.starling.lab.claims;
 
-import dev.starling.lab.OptionRange;
 import dev.starling.lab.crowd.Graph;
 import dev.starling.lab.crowd.RunSeeds;
 import dev.starling.lab.experiment.Experiment;
@@ -16,9 +15,9 @@ import java.util.SplittableRandom;
  * peers in the largest connected component, and {@code parts}, the number of components.
  */
 record RemovalExperiment(GraphKind graph, int peers, double share, boolean targeted) implements Experiment {
-    RemovalExperiment {
-        OptionRange.atLeast("the number of peers", peers, 2);
-        OptionRange.fractionBelowOne("the fraction of removed peers", share);
+    @Override
+    public String label(String name) {
+        return name.equals("largest") ? "Share of peers in the largest component" : "Components";
     }
 
     @Override

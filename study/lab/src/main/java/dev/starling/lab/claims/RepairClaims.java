@@ -1,12 +1,13 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.Theory;
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.RepairExperiment;
 import dev.starling.overlay.epidemic.antientropy.AntiEntropyConfig.Mode;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class RepairClaims implements ClaimSource {
             points.add(new Point(
                     "residue=" + residue,
                     residue,
-                    RepairExperiment.antiEntropy(mode, N, 1 - residue),
+                    experiment("anti-entropy --mode", mode, "--peers", N, "--informed", 1 - residue),
                     10,
                     "residueAfterOne",
                     expected,
@@ -88,7 +89,7 @@ public final class RepairClaims implements ClaimSource {
                 points.add(new Point(
                         "loss=" + loss + " rounds=" + rounds,
                         rounds,
-                        RepairExperiment.bimodal(1000, loss, rounds),
+                        experiment("bimodal --peers 1000 --loss", loss, "--offered", rounds),
                         100,
                         "residue",
                         expected,

@@ -1,22 +1,21 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.GnutellaExperiment;
-import dev.starling.lab.experiment.GraphKind;
-import dev.starling.lab.experiment.NapsterExperiment;
-import dev.starling.lab.experiment.WalkExperiment;
-import dev.starling.lab.experiment.WalkExperiment.Replication;
+import dev.starling.lab.experiment.Experiment;
+import dev.starling.lab.experiment.Syntax;
 import dev.starling.lab.search.Zipf;
+import dev.starling.lab.simulations.WalkExperiment.Replication;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Claims about Napster, Gnutella and random walks. */
 public final class SearchClaims implements ClaimSource {
-    private static final GraphKind GNUTELLA_2000 = new GraphKind(GraphKind.Kind.RANDOM, 3.4);
 
     @Override
     public String subject() {
@@ -49,15 +48,11 @@ public final class SearchClaims implements ClaimSource {
                 gia());
     }
 
-    private static NapsterExperiment napster(double perSecond) {
-        return new NapsterExperiment(
-                500,
-                perSecond,
-                300,
-                Integer.MAX_VALUE,
-                100,
-                10_000,
-                new GnutellaExperiment.Sharing(1000, 0.8, 0.6, 10, 0.78));
+    private static Experiment napster(int perSecond) {
+        return experiment(
+                "napster --peers 500 --seconds 300 --service-rate 100 --queue 10000",
+                "--items 1000 --free-riders 0.6 --files 10 --rate",
+                perSecond);
     }
 
     private static Claim napsterQueue() {
@@ -81,8 +76,9 @@ public final class SearchClaims implements ClaimSource {
     }
 
     private static Claim napsterDeath() {
-        GnutellaExperiment.Sharing all = new GnutellaExperiment.Sharing(100, 0.8, 0, 10, 0);
-        NapsterExperiment killed = new NapsterExperiment(200, 20, 60, 30, 0, 100, all);
+        Experiment killed = experiment(
+                "napster --peers 200 --rate 20 --seconds 60 --kill-at 30 --service-rate 0",
+                "--items 100 --free-riders 0 --files 10 --skew 0");
         return new Claim(
                 "napster-death",
                 "When the central server fails, every search fails, although all files are still available",
@@ -99,7 +95,7 @@ public final class SearchClaims implements ClaimSource {
     }
 
     private static Claim pingShare() {
-        GnutellaExperiment equal = GnutellaExperiment.servents(GNUTELLA_2000, 1000, 50);
+        Experiment equal = experiment("gnutella --graph random:3.4 --peers 1000 --ttl 7 --queries 50 --pings 50");
         return new Claim(
                 "ping-pong-share",
                 "More than half of Gnutella's traffic was PING and PONG",
@@ -123,9 +119,7 @@ public final class SearchClaims implements ClaimSource {
             points.add(new Point(
                     "N=" + peers,
                     Math.log10(peers),
-                    GnutellaExperiment.servents(GNUTELLA_2000, peers, 1)
-                            .tiers(GnutellaExperiment.Tier.DEFAULT)
-                            .asking(1, 0, 60),
+                    experiment("gnutella --gnutella 0.6 --queries 1 --peers", peers),
                     2,
                     "pingPongRate",
                     131,
@@ -146,9 +140,9 @@ public final class SearchClaims implements ClaimSource {
     }
 
     private static Claim responses() {
-        GnutellaExperiment network = GnutellaExperiment.servents(new GraphKind(GraphKind.Kind.RANDOM, 8), 10_000, 1)
-                .sharing(new GnutellaExperiment.Sharing(50_000, 0.8, 0.66, 60, 0.9))
-                .asking(100, 0, 60);
+        Experiment network = experiment(
+                "gnutella --graph random:8 --peers 10000 --queries 100 --pings 0",
+                "--items 50000 --popularity 0.8 --free-riders 0.66 --files 60 --skew 0.9");
         return new Claim(
                 "top-responses",
                 "The top 1 % of the sharing peers hold 37 % of the files and send 47 % of the responses",
@@ -168,26 +162,14 @@ public final class SearchClaims implements ClaimSource {
                         + " often, which does not follow from the numbers of files.");
     }
 
-    private static WalkExperiment lv(GraphKind.Kind kind, double parameter) {
-        return WalkExperiment.on(new GraphKind(kind, parameter), 10_000)
-                .walkers(16)
-                .ttls(4096, 10)
-                .searches(50);
-    }
-
     private static List<Point> onGraphs(String number, double claimed, double within) {
-        return List.of(
-                new Point("random:4", 0, lv(GraphKind.Kind.RANDOM, 4), 3, number, claimed, Relation.AT_LEAST, within),
-                new Point("regular:4", 1, lv(GraphKind.Kind.REGULAR, 4), 3, number, claimed, Relation.AT_LEAST, within),
-                new Point(
-                        "powerlaw:2.2",
-                        2,
-                        lv(GraphKind.Kind.POWERLAW, 2.2),
-                        3,
-                        number,
-                        claimed,
-                        Relation.AT_LEAST,
-                        within));
+        List<Point> points = new ArrayList<>();
+        for (String graph : List.of("random:4", "regular:4", "powerlaw:2.2")) {
+            Experiment walks =
+                    experiment("walks --peers 10000 --walkers 16 --walk-ttl 4096 --ttl 10 --queries 50 --graph", graph);
+            points.add(new Point(graph, points.size(), walks, 3, number, claimed, Relation.AT_LEAST, within));
+        }
+        return points;
     }
 
     private static Claim walks() {
@@ -228,10 +210,6 @@ public final class SearchClaims implements ClaimSource {
         for (int i = 0; i < objects; i++) {
             roots += Math.sqrt(asked.share(i));
         }
-        WalkExperiment search = WalkExperiment.on(new GraphKind(GraphKind.Kind.REGULAR, 16), 10_000)
-                .walkers(1)
-                .ttls(100_000, 3)
-                .searches(400);
         double alike = 1 / copies;
         double root = roots * roots / objects / copies;
         return new Claim(
@@ -245,18 +223,23 @@ public final class SearchClaims implements ClaimSource {
                 "15 %",
                 "exponent of popularity in the number of copies",
                 List.of(
-                        replicated(search, copies, Replication.UNIFORM, alike),
-                        replicated(search, copies, Replication.SQUARE_ROOT, root),
-                        replicated(search, copies, Replication.PROPORTIONAL, alike)),
+                        replicated(copies, Replication.UNIFORM, alike),
+                        replicated(copies, Replication.SQUARE_ROOT, root),
+                        replicated(copies, Replication.PROPORTIONAL, alike)),
                 Verdict.DOES_NOT_HOLD,
                 null);
     }
 
-    private static Point replicated(WalkExperiment search, double copies, Replication how, double visits) {
+    private static Point replicated(double copies, Replication how, double visits) {
         return new Point(
-                how.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-'),
+                Syntax.text(how),
                 how.power,
-                search.copies(copies, how),
+                experiment(
+                        "walks --graph regular:16 --peers 10000 --walkers 1 --walk-ttl 100000 --ttl 3 --queries 400",
+                        "--copies",
+                        copies,
+                        "--replication",
+                        how),
                 8,
                 "walkVisits",
                 visits,
@@ -278,11 +261,9 @@ public final class SearchClaims implements ClaimSource {
                 List.of(new Point(
                         "biased with pointers",
                         2,
-                        WalkExperiment.on(new GraphKind(GraphKind.Kind.POWERLAW, 2.2), 10_000)
-                                .walkers(1)
-                                .ttls(100_000, 3)
-                                .copies(0.001, Replication.UNIFORM)
-                                .searches(50),
+                        experiment(
+                                "walks --graph powerlaw:2.2 --peers 10000 --walkers 1 --walk-ttl 100000 --ttl 3",
+                                "--copies 0.001 --queries 50"),
                         3,
                         "biasedSaves",
                         1000,

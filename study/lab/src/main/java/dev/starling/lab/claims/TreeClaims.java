@@ -1,21 +1,19 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.Theory;
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.GraphKind;
-import dev.starling.lab.experiment.TreeExperiment;
-import dev.starling.lab.experiment.TreeExperiment.Failure;
-import dev.starling.lab.experiment.TreeExperiment.Protocol;
+import dev.starling.lab.experiment.Experiment;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Claims about broadcast trees. */
 public final class TreeClaims implements ClaimSource {
-    private static final GraphKind SIX = new GraphKind(GraphKind.Kind.REGULAR, 6);
     private static final int N = 1000;
 
     @Override
@@ -54,22 +52,15 @@ public final class TreeClaims implements ClaimSource {
                 plumtreeOptimizes());
     }
 
-    private static TreeExperiment tree(Protocol protocol, double dead) {
-        return new TreeExperiment(protocol, SIX, N, dead);
+    private static Experiment tree(String protocol, double dead, String... options) {
+        return experiment(
+                "tree --graph regular:6 --peers", N, "--protocol", protocol, "--dead", dead, String.join(" ", options));
     }
 
     private static Claim optimal() {
         List<Point> points = new ArrayList<>();
-        for (Protocol protocol : Protocol.values()) {
-            points.add(new Point(
-                    protocol.name().toLowerCase(java.util.Locale.ROOT),
-                    0,
-                    tree(protocol, 0),
-                    3,
-                    "redundancy",
-                    0,
-                    Relation.EQUAL,
-                    1e-9));
+        for (String protocol : List.of("stp", "rstp", "plumtree", "bfs")) {
+            points.add(new Point(protocol, 0, tree(protocol, 0), 3, "redundancy", 0, Relation.EQUAL, 1e-9));
         }
         return new Claim(
                 "tree-optimal",
@@ -88,10 +79,9 @@ public final class TreeClaims implements ClaimSource {
         List<Point> points = new ArrayList<>();
         for (double dead : new double[] {0.01, 0.05, 0.1, 0.2, 0.3}) {
             // The sum over depths varies little within a graph family, so seed 1 represents all seeds.
-            LazyDouble theory =
-                    new LazyDouble(() -> tree(Protocol.BFS, dead).run(1).number("theory"));
+            LazyDouble theory = new LazyDouble(() -> tree("bfs", dead).run(1).number("theory"));
             points.add(new Point(
-                    "dead=" + dead, dead, tree(Protocol.BFS, dead), 200, "reach", theory, Relation.EQUAL, () -> 0.03));
+                    "dead=" + dead, dead, tree("bfs", dead), 200, "reach", theory, Relation.EQUAL, () -> 0.03));
         }
         return new Claim(
                 "tree-fragile",
@@ -111,7 +101,7 @@ public final class TreeClaims implements ClaimSource {
         List<Point> points = new ArrayList<>();
         for (double dead : new double[] {0, 0.1, 0.3}) {
             points.add(new Point(
-                    "dead=" + dead, dead, tree(Protocol.STP, dead), 3, "convergenceMs", 50_000, Relation.AT_MOST, 500));
+                    "dead=" + dead, dead, tree("stp", dead), 3, "convergenceMs", 50_000, Relation.AT_MOST, 500));
         }
         return new Claim(
                 "stp-reconfigures",
@@ -133,7 +123,7 @@ public final class TreeClaims implements ClaimSource {
     private static final double HELLOS_MISSED_MS = 6000;
 
     private static Claim failover() {
-        TreeExperiment cut = tree(Protocol.RSTP, 0).failure(Failure.LINK);
+        Experiment cut = tree("rstp", 0, "--failure link");
         return new Claim(
                 "rstp-failover",
                 "When a link fails, RSTP switches to an alternate port within a few round trips, whereas STP"
@@ -149,10 +139,10 @@ public final class TreeClaims implements ClaimSource {
     }
 
     private static Claim rapid() {
-        TreeExperiment dead = tree(Protocol.RSTP, 0.1);
+        Experiment dead = tree("rstp", 0.1);
         List<Point> points = List.of(
-                rapid("from nothing", 0, tree(Protocol.RSTP, 0), "buildMs", RAPID_MS),
-                rapid("a tenth dead, seen", 1, dead.told(true), "convergenceMs", RAPID_MS),
+                rapid("from nothing", 0, tree("rstp", 0), "buildMs", RAPID_MS),
+                rapid("a tenth dead, seen", 1, tree("rstp", 0.1, "--told on"), "convergenceMs", RAPID_MS),
                 rapid("a tenth dead, silent", 2, dead, "convergenceMs", HELLOS_MISSED_MS + RAPID_MS));
         return new Claim(
                 "rstp-rapid",
@@ -172,11 +162,7 @@ public final class TreeClaims implements ClaimSource {
 
     private static Claim rapidRoot() {
         List<Point> points = List.of(rapid(
-                "the root dead, seen",
-                0,
-                tree(Protocol.RSTP, 0).failure(Failure.ROOT).told(true),
-                "convergenceMs",
-                RAPID_MS));
+                "the root dead, seen", 0, tree("rstp", 0, "--failure root --told on"), "convergenceMs", RAPID_MS));
         return new Claim(
                 "rstp-root",
                 "RSTP recovers within a few round trips even when the root fails",
@@ -191,7 +177,7 @@ public final class TreeClaims implements ClaimSource {
                         + " circulates until it has passed twenty bridges, at one BPDU per second and port.");
     }
 
-    private static Point rapid(String label, double x, TreeExperiment tree, String number, double atMost) {
+    private static Point rapid(String label, double x, Experiment tree, String number, double atMost) {
         return new Point(label, x, tree, 5, number, atMost, Relation.AT_MOST, RAPID_WITHIN_MS);
     }
 
@@ -200,13 +186,13 @@ public final class TreeClaims implements ClaimSource {
                 new Point(
                         "first item",
                         1,
-                        tree(Protocol.PLUMTREE, 0),
+                        tree("plumtree", 0),
                         5,
                         "redundancyFirst",
                         4 + 6.0 / 999,
                         Relation.EQUAL,
                         1e-6),
-                new Point("second item", 2, tree(Protocol.PLUMTREE, 0), 5, "redundancy", 0, Relation.EQUAL, 1e-9));
+                new Point("second item", 2, tree("plumtree", 0), 5, "redundancy", 0, Relation.EQUAL, 1e-9));
         return new Claim(
                 "plumtree-cost",
                 "Plumtree's first item costs as much as a flood, and each later one as much as a tree",
@@ -225,7 +211,7 @@ public final class TreeClaims implements ClaimSource {
         for (double dead : new double[] {0.1, 0.3, 0.5}) {
             double giant = Theory.percolation(6, 1 - dead);
             points.add(new Point(
-                    "dead=" + dead, dead, tree(Protocol.PLUMTREE, dead), 10, "reach", giant, Relation.AT_LEAST, 0.01));
+                    "dead=" + dead, dead, tree("plumtree", dead), 10, "reach", giant, Relation.AT_LEAST, 0.01));
         }
         return new Claim(
                 "plumtree-heals",
@@ -244,7 +230,7 @@ public final class TreeClaims implements ClaimSource {
     private static Claim plumtreeOptimizes() {
         List<Point> points = new ArrayList<>();
         for (int hops : new int[] {1, 3, 7}) {
-            TreeExperiment tree = tree(Protocol.PLUMTREE, 0.5).told(true).optimized(hops, 20);
+            Experiment tree = tree("plumtree", 0.5, "--told on --between 20 --threshold " + hops);
             points.add(new Point(
                     "threshold=" + hops + ", longer", hops, tree, 10, "excessHops", hops, Relation.AT_MOST, 0.5));
             points.add(new Point(

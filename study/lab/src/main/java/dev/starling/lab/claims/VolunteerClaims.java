@@ -1,21 +1,19 @@
 package dev.starling.lab.claims;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
+
 import dev.starling.lab.experiment.Claim;
 import dev.starling.lab.experiment.Claim.Point;
 import dev.starling.lab.experiment.Claim.Relation;
 import dev.starling.lab.experiment.Claim.Verdict;
 import dev.starling.lab.experiment.ClaimSource;
-import dev.starling.lab.experiment.VolunteersExperiment;
-import dev.starling.lab.experiment.VolunteersExperiment.Liars;
-import dev.starling.lab.experiment.VolunteersExperiment.Lies;
-import dev.starling.programs.jobs.WorkRules;
+import dev.starling.lab.experiment.Experiment;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Claims about the validation of results from untrusted volunteers. */
 public final class VolunteerClaims implements ClaimSource {
     private static final double FIFTH = 0.2;
-    private static final double UNIT_SECONDS = 60;
 
     @Override
     public String subject() {
@@ -39,8 +37,8 @@ public final class VolunteerClaims implements ClaimSource {
         return List.of(voting(), streak(), always(), sometimes(), together(), cost(), churn());
     }
 
-    private static VolunteersExperiment job(String check, int workers, int units, Liars liars) {
-        return new VolunteersExperiment(VolunteersExperiment.rules(check), workers, units, UNIT_SECONDS, liars, 0);
+    private static Experiment job(String check, int workers, int units, String options) {
+        return experiment("volunteers --check", check, "--peers", workers, "--units", units, options);
     }
 
     /**
@@ -64,11 +62,7 @@ public final class VolunteerClaims implements ClaimSource {
             points.add(new Point(
                     "copies=" + copies,
                     copies,
-                    job(
-                            List.of("one", "two", "three").get(copies - 1),
-                            200,
-                            10_000,
-                            new Liars(FIFTH, 1, Lies.ANY_TIME)),
+                    job(List.of("one", "two", "three").get(copies - 1), 200, 10_000, "--liars 0.2"),
                     3,
                     "wrong",
                     majority(copies, FIFTH),
@@ -95,7 +89,7 @@ public final class VolunteerClaims implements ClaimSource {
         for (int n = 10; n < 1000; n++) {
             alone += (n - 1) * Math.pow(1 - s, n);
         }
-        Liars one = new Liars(0.05, s, Lies.ANY_TIME);
+
         return new Claim(
                 "volunteers-streak",
                 "BOINC's adaptive replication accepts wrong results for 10 % of the units of a volunteer that"
@@ -109,7 +103,7 @@ public final class VolunteerClaims implements ClaimSource {
                         new Point(
                                 "in one unit of five",
                                 0,
-                                job("boinc", 20, 20_000, one),
+                                job("boinc", 20, 20_000, "--liars 0.05 --lying " + s),
                                 5,
                                 "perAnswer",
                                 s * alone / (alone + 1 / s),
@@ -118,7 +112,7 @@ public final class VolunteerClaims implements ClaimSource {
                         new Point(
                                 "when trusted",
                                 1,
-                                job("boinc", 20, 20_000, new Liars(0.05, 1, Lies.WHEN_TRUSTED)),
+                                job("boinc", 20, 20_000, "--liars 0.05 --lies when-trusted"),
                                 5,
                                 "perAnswer",
                                 9.0 / 20,
@@ -130,11 +124,11 @@ public final class VolunteerClaims implements ClaimSource {
 
     private static Claim always() {
         List<Point> points = new ArrayList<>();
-        for (Lies lies : List.of(Lies.ANY_TIME, Lies.WHEN_TRUSTED)) {
+        for (String lies : List.of("any-time", "when-trusted")) {
             points.add(new Point(
-                    lies == Lies.ANY_TIME ? "always" : "when trusted",
-                    lies.ordinal(),
-                    job("trust", 200, 10_000, new Liars(FIFTH, 1, lies)),
+                    points.isEmpty() ? "always" : "when trusted",
+                    points.size(),
+                    job("trust", 200, 10_000, "--liars 0.2 --lies " + lies),
                     20,
                     "wrong",
                     0,
@@ -158,12 +152,10 @@ public final class VolunteerClaims implements ClaimSource {
     private static Claim sometimes() {
         List<Point> points = new ArrayList<>();
         for (double checked : new double[] {0.05, 0.1, 0.2}) {
-            WorkRules usual = WorkRules.DEFAULT;
-            WorkRules rules = usual.spotChecks(checked);
             points.add(new Point(
                     "q=" + checked,
                     checked,
-                    new VolunteersExperiment(rules, 200, 10_000, UNIT_SECONDS, new Liars(FIFTH, 0.1, Lies.ANY_TIME), 0),
+                    job("trust", 200, 10_000, "--liars 0.2 --lying 0.1 --spot-checks " + checked),
                     5,
                     "perLiar",
                     1 / (Math.E * checked),
@@ -197,7 +189,7 @@ public final class VolunteerClaims implements ClaimSource {
                 List.of(new Point(
                         "a fifth",
                         FIFTH,
-                        job("trust", 200, 10_000, new Liars(FIFTH, 1, Lies.TOGETHER)),
+                        job("trust", 200, 10_000, "--liars 0.2 --lies together"),
                         5,
                         "wrong",
                         0.008,
@@ -213,7 +205,7 @@ public final class VolunteerClaims implements ClaimSource {
             points.add(new Point(
                     each + " units a volunteer",
                     Math.log10(each),
-                    job("trust", 50, 50 * each, Liars.NONE),
+                    job("trust", 50, 50 * each, "--liars 0"),
                     2,
                     "computations",
                     1 + 0.1 + 5.0 / each,
@@ -235,8 +227,7 @@ public final class VolunteerClaims implements ClaimSource {
     }
 
     private static Claim churn() {
-        VolunteersExperiment crowd =
-                new VolunteersExperiment(WorkRules.DEFAULT, 1000, 100_000, UNIT_SECONDS, Liars.NONE, 0.3);
+        Experiment crowd = job("trust", 1000, 100_000, "--seconds 60 --churn 0.3");
         return new Claim(
                 "volunteers-churn",
                 "If 30 % of a thousand volunteers leave per hour without notice, a job takes at most 1.3 times"

@@ -118,12 +118,16 @@ final class MemberWorker implements Crew.Hand {
     }
 
     private static String difference(Outcome ours, Outcome theirs) {
-        for (int i = 0; i < Math.min(ours.values().size(), theirs.values().size()); i++) {
-            if (!ours.values().get(i).equals(theirs.values().get(i))) {
-                return theirs.values().get(i) + " for " + ours.values().get(i);
+        List<Outcome.Value> expected = ours.repeatableValues();
+        List<Outcome.Value> found = theirs.repeatableValues();
+        for (int i = 0; i < Math.min(expected.size(), found.size()); i++) {
+            if (!expected.get(i).equals(found.get(i))) {
+                return found.get(i) + " for " + expected.get(i);
             }
         }
-        return theirs.values().size() + " numbers for " + ours.values().size();
+        return found.size() == expected.size()
+                ? "the trace hash " + theirs.traceHash() + " for " + ours.traceHash()
+                : found.size() + " numbers for " + expected.size();
     }
 
     private <T> Future<T> submit(Callable<T> task) {

@@ -33,6 +33,7 @@ final class RunReply {
 
     private static void write(Outcome outcome, DataOutputStream out) throws IOException {
         out.writeLong(outcome.seed());
+        out.writeUTF(outcome.traceHash());
         out.writeInt(outcome.values().size());
         for (Outcome.Value value : outcome.values()) {
             out.writeUTF(value.name());
@@ -79,7 +80,7 @@ final class RunReply {
     }
 
     private static Outcome outcome(DataInputStream in) throws IOException {
-        Outcome outcome = new Outcome(in.readLong());
+        Outcome outcome = new Outcome(in.readLong()).withTraceHash(in.readUTF());
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readUTF();
             boolean row = in.readBoolean();

@@ -95,6 +95,11 @@ public record Claim(
             this(label, x, experiment, runs, number, () -> claimed, relation, () -> within);
         }
 
+        /** Returns the human-readable name of the measured value. */
+        public String quantity() {
+            return experiment.label(number);
+        }
+
         /** Returns the tolerance. */
         public double within() {
             return room.getAsDouble();

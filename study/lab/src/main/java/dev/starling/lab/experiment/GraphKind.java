@@ -12,6 +12,11 @@ import java.util.SplittableRandom;
  * @param parameter the degree, the mean degree, or the exponent
  */
 public record GraphKind(Kind kind, double parameter) {
+    public static final Syntax<GraphKind> SYNTAX = Syntax.of(
+            "KIND", "regular:DEGREE, random:MEAN_DEGREE or powerlaw:EXPONENT, such as regular:6", GraphKind::parse);
+    public static final String HELP = "Topology: regular:D (D links per peer), random:D (D links on average),"
+            + " or powerlaw:EXPONENT (a few peers have many links; exponent 1 to 10).";
+
     /** The graph models. */
     public enum Kind {
         /** All peers have the same degree. */
@@ -22,28 +27,12 @@ public record GraphKind(Kind kind, double parameter) {
         POWERLAW
     }
 
-    public GraphKind {
-        if (kind == Kind.REGULAR && parameter != Math.rint(parameter)) {
-            throw new IllegalArgumentException(
-                    "the DEGREE in --graph regular:DEGREE must be a whole number, such as regular:6, not " + parameter);
+    private static GraphKind parse(String text) {
+        if (!text.matches("regular:[0-9]{1,7}(\\.0+)?|(random|powerlaw):[0-9]{1,7}(\\.[0-9]{1,6})?")) {
+            throw new IllegalArgumentException(text);
         }
-    }
-
-    /**
-     * Parses {@code regular:D}, {@code random:M} or {@code powerlaw:A}.
-     *
-     * @throws IllegalArgumentException for any other text
-     */
-    public static GraphKind parse(String text) {
-        if (text.matches("(regular|random|powerlaw):[0-9]{1,7}(\\.[0-9]{1,6})?")) {
-            int colon = text.indexOf(':');
-            return new GraphKind(
-                    Kind.valueOf(text.substring(0, colon).toUpperCase(Locale.ROOT)),
-                    Double.parseDouble(text.substring(colon + 1)));
-        }
-        throw new IllegalArgumentException(
-                "--graph must be regular:DEGREE, random:MEAN_DEGREE or powerlaw:EXPONENT, such as regular:6, not \""
-                        + text + "\"");
+        String[] parts = text.split(":");
+        return new GraphKind(Kind.valueOf(parts[0].toUpperCase(Locale.ROOT)), Double.parseDouble(parts[1]));
     }
 
     /** Draws a random graph of this family. */

@@ -1,5 +1,7 @@
 package dev.starling.lab.experiment;
 
+import static dev.starling.lab.experiment.Html.escaped;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,20 +15,7 @@ public final class LabReport {
             "| name | claim | source | closed form or figures | setting | tolerance | verdict |\n"
                     + "|---|---|---|---|---|---|---|";
 
-    private static final String PAGE_START = """
-            <!DOCTYPE html>
-            <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-            <title>Claims about peer-to-peer networks, tested in simulation</title><style>
-            :root{color-scheme:light dark}body{font:16px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem}
-            h1,h2,h3{line-height:1.25}h2{margin-top:3rem;border-bottom:2px solid #8888}h3{margin:2.5rem 0 .5rem}
-            table{border-collapse:collapse;font-size:.9rem}.scroll{overflow-x:auto}.summary{width:100%}.summary td+td{width:22%}
-            td,th{border-bottom:1px solid #8886;padding:.2rem .6rem;text-align:left;vertical-align:top}.summary th{padding-top:1rem}
-            .n{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}img{max-width:100%}
-            dl{display:grid;grid-template-columns:fit-content(30%) minmax(0,1fr);gap:.15rem 1rem}dt{font-weight:600}dd{margin:0}
-            .symbols{padding:.6rem 1rem;background:#8882;font-size:.9rem}
-            .holds{color:light-dark(#06642b,#6fd08c)}.not{color:light-dark(#9b1c1c,#ff8a8a)}
-            </style></head><body>
-            <h1>Claims about peer-to-peer networks, tested in simulation</h1>
+    private static final String INTRODUCTION = """
             <p>Each claim was tested on Starling's protocol code in virtual time, with a tolerance that was fixed in advance. A claim
             <b>holds</b> if the mean of the runs is within the tolerance at every point, and <b>does not hold</b> if it is clearly outside.
             It is <b>not reproducible</b> if its source does not specify the experiment fully and the simulation gives another result.
@@ -68,11 +57,6 @@ public final class LabReport {
         return PointLabels.label(point);
     }
 
-    /** Returns the human-readable name of the value that a point of this claim measures. */
-    public static String quantity(Claim claim, Claim.Point point) {
-        return PointLabels.quantity(claim, point);
-    }
-
     private static Map<Catalogue.Subject, List<Finding>> bySubject(List<Finding> findings) {
         return findings.stream()
                 .collect(Collectors.groupingBy(
@@ -97,7 +81,7 @@ public final class LabReport {
     /** Returns the report as one self-contained HTML page. */
     static String html(List<Finding> findings) {
         Map<Catalogue.Subject, List<Finding>> subjects = bySubject(findings);
-        StringBuilder page = new StringBuilder(PAGE_START + "<h2>Summary</h2>\n<table class=summary>\n");
+        StringBuilder page = new StringBuilder(INTRODUCTION + "<h2>Summary</h2>\n<table class=summary>\n");
         subjects.forEach((subject, ofSubject) -> {
             page.append("<tr><th colspan=2>" + escaped(subject.title()) + "</tr>\n");
             for (Finding finding : ofSubject) {
@@ -115,7 +99,7 @@ public final class LabReport {
             }
             ofSubject.forEach(finding -> section(page, finding));
         });
-        return page.append("</body></html>\n").toString();
+        return Html.page("Claims about peer-to-peer networks, tested in simulation", page);
     }
 
     private static String definition(String term, String text) {
@@ -133,8 +117,7 @@ public final class LabReport {
                 .append(definition("Tolerance", claim.tolerance()))
                 .append("<dt>Command<dd><code>starling lab run " + escaped(claim.name()) + "</code>\n</dl>\n");
         if (LabPlot.isCurve(claim)) {
-            page.append(
-                    "<img alt=\"" + escaped(LabPlot.title(claim)) + "\" src=\"" + LabPlot.dataUri(finding) + "\">\n");
+            page.append(LabPlot.of(finding).html());
         }
         page.append("<div class=scroll tabindex=0><table>" + POINT_COLUMNS);
         for (int i = 0; i < finding.measured().size(); i++) {
@@ -145,19 +128,30 @@ public final class LabReport {
                 case AT_MOST -> "≤ ";
                 case AT_LEAST -> "≥ ";
             };
-            page.append("<tr><td>" + escaped(label(point)) + "<td>" + escaped(quantity(claim, point)))
+            page.append("<tr><td>" + escaped(label(point)) + "<td>" + escaped(point.quantity()))
                     .append("<td class=n>" + relation + number(point.claimed()));
             for (double n : new double[] {spread.mean(), spread.sd(), spread.min(), spread.max()}) {
                 page.append("<td class=n>" + number(n));
             }
             page.append("<td class=n>" + point.runs() + "</tr>\n");
         }
-        page.append("</table></div>\n");
+        page.append("</table></div>\n" + commands(claim));
+    }
+
+    /** Lists the parameters of a claim's experiments, as the commands that repeat them. */
+    private static String commands(Claim claim) {
+        StringBuilder items = new StringBuilder();
+        for (Sweep sweep : Laboratory.sweeps(claim)) {
+            if (sweep.experiment() instanceof Simulation simulation) {
+                items.append("<li><code>" + escaped(simulation.command(sweep.firstSeed(), sweep.runs())) + "</code>\n");
+            }
+        }
+        return items.isEmpty() ? "" : "<details><summary>Parameters</summary><ul>\n" + items + "</ul></details>\n";
     }
 
     private static String coloured(Finding finding) {
         boolean holds = finding.verdict() == Claim.Verdict.HOLDS || finding.verdict() == Claim.Verdict.HOLDS_WITHIN;
-        return "<b class=" + (holds ? "holds" : "not") + ">" + verdict(finding) + "</b>";
+        return Html.verdict(holds, verdict(finding));
     }
 
     private static String number(double number) {
@@ -167,12 +161,5 @@ public final class LabReport {
         // Use four significant digits, and avoid exponents so that the column stays uniform.
         return String.format(
                 Locale.ROOT, Math.abs(number) >= 1000 && Math.abs(number) < 1e15 ? "%.0f" : "%.4g", number);
-    }
-
-    private static String escaped(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&quot;");
     }
 }

@@ -3,6 +3,9 @@ package dev.starling.lab.experiment;
 /** A progress callback for lab runs. */
 @FunctionalInterface
 public interface Steps {
+    /** Discards all reports. */
+    Steps NONE = (step, done, of) -> {};
+
     /**
      * Reports the progress of a step.
      *

@@ -3,7 +3,6 @@ package dev.starling.lab.search;
 import dev.starling.core.Bytes;
 import dev.starling.filesharing.gnutella.GnutellaMessage.Result;
 import dev.starling.filesharing.gnutella.Library;
-import dev.starling.lab.OptionRange;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,9 +45,6 @@ public final class SharedFiles {
             double freeRiders,
             double filesMean,
             double skew) {
-        OptionRange.between("--free-riders", freeRiders, 0, 1);
-        OptionRange.atLeast("--items", items, 1);
-        OptionRange.between("--files (at most --items)", filesMean, 1, items);
         popularity = new Zipf(items, exponent);
         names = new Bytes[items];
         queries = new Bytes[items];

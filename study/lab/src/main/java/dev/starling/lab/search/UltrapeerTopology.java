@@ -11,7 +11,6 @@ import dev.starling.filesharing.gnutella.handshake.Agreed;
 import dev.starling.filesharing.gnutella.handshake.Candidate;
 import dev.starling.filesharing.gnutella.handshake.HandshakeMachine;
 import dev.starling.filesharing.gnutella.handshake.Standing;
-import dev.starling.lab.OptionRange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,9 +46,6 @@ public final class UltrapeerTopology {
      * @param leavesMax the maximum number of leaves per ultrapeer
      */
     public UltrapeerTopology(SplittableRandom random, int peers, double fit, int degree, int leavesMax) {
-        OptionRange.fractionAboveZero("--fit", fit);
-        OptionRange.atLeast("--degree", degree, 2);
-        OptionRange.atLeast("--leaves", leavesMax, 1);
         this.random = random;
         this.degree = degree;
         this.leavesMax = leavesMax;

@@ -1,6 +1,5 @@
 package dev.starling.lab.search;
 
-import dev.starling.lab.OptionRange;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -11,8 +10,6 @@ public final class Zipf {
     private final double[] cumulative;
 
     public Zipf(int ranks, double exponent) {
-        OptionRange.atLeast("--items", ranks, 1);
-        OptionRange.between("--popularity", exponent, 0, 5);
         cumulative = new double[ranks];
         double sum = 0;
         for (int rank = 0; rank < ranks; rank++) {

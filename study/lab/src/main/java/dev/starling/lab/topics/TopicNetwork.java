@@ -33,7 +33,7 @@ final class TopicNetwork {
     private static final String TOPIC = "topic";
     private static final long EPOCH_MS = 1_800_000_000_000L;
 
-    private final TopicsExperiment.Settings settings;
+    private final TopicsExperiment experiment;
     private final EventQueue events = new EventQueue();
     private final Host[] hosts;
     private final Map<PeerId, Host> byId = new HashMap<>();
@@ -129,18 +129,18 @@ final class TopicNetwork {
         }
     }
 
-    TopicNetwork(TopicsExperiment.Settings settings, Graph graph, SplittableRandom random, DeliveryListener delivered) {
-        this.settings = settings;
+    TopicNetwork(TopicsExperiment experiment, Graph graph, SplittableRandom random, DeliveryListener delivered) {
+        this.experiment = experiment;
         this.delivered = delivered;
-        nsPerByte = 8e9 / settings.bitsPerSecond();
-        hosts = new Host[settings.peers()];
-        int silent = (int) Math.round(settings.silent() * hosts.length);
+        nsPerByte = 1e9 / experiment.bytesPerSecond;
+        hosts = new Host[experiment.peers];
+        int silent = (int) Math.round(experiment.silent * hosts.length);
         for (int i = 0; i < hosts.length; i++) {
             hosts[i] = new Host(i, random, i >= hosts.length - silent);
             byId.put(hosts[i].id, hosts[i]);
         }
         for (Host host : hosts) {
-            host.feed(new GossipInput.Join(TOPIC, TopicRules.DEFAULT.messageBytesMax(settings.messageBytes())));
+            host.feed(new GossipInput.Join(TOPIC, TopicRules.DEFAULT.messageBytesMax(experiment.messageBytes)));
         }
         for (int i = 0; i < hosts.length; i++) {
             for (int at = 0; at < graph.degree(i); at++) {
@@ -154,7 +154,7 @@ final class TopicNetwork {
 
     private void link(Host one, Host other, SplittableRandom random) {
         long latencyNs = random.nextLong(
-                settings.latencyMin().toNanos(), settings.latencyMax().toNanos() + 1);
+                experiment.latency.min().toNanos(), experiment.latency.max().toNanos() + 1);
         one.latencyNs.put(other.id, latencyNs);
         other.latencyNs.put(one.id, latencyNs);
         boolean dials = random.nextBoolean();
@@ -211,11 +211,6 @@ final class TopicNetwork {
 
     void publish(int host, Bytes content) {
         hosts[host].feed(new GossipInput.Publish(0, TOPIC, content));
-    }
-
-    /** Returns whether a host forwards messages. */
-    boolean isHonest(int host) {
-        return !hosts[host].silent;
     }
 
     long nowNs() {

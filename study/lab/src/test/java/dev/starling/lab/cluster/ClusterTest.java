@@ -9,8 +9,8 @@ import dev.starling.lab.experiment.Crew;
 import dev.starling.lab.experiment.Experiment;
 import dev.starling.lab.experiment.Outcome;
 import dev.starling.lab.experiment.Series;
-import dev.starling.lab.experiment.Simulations;
 import dev.starling.lab.experiment.Sweep;
+import dev.starling.lab.simulations.Simulations;
 import dev.starling.testing.Eventually;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ class ClusterTest {
     }
 
     private static Experiment gossip(List<String> words) {
-        return Simulations.gossip(words.getFirst(), "forever", 1, Integer.parseInt(words.getLast()), 0, 0.1);
+        return Simulations.experiment("gossip --loss 0.1 --mode", words.getFirst(), "--peers", words.getLast());
     }
 
     private Sweep sweep(String... words) {

@@ -65,8 +65,7 @@ class LabDocumentTest {
     void every_measured_value_has_a_readable_name() {
         assertThat(Catalogue.CLAIMS)
                 .allSatisfy(claim -> assertThat(claim.points())
-                        .allSatisfy(point ->
-                                assertThat(LabReport.quantity(claim, point)).isNotEqualTo(point.number())));
+                        .allSatisfy(point -> assertThat(point.quantity()).isNotEqualTo(point.number())));
     }
 
     @ParameterizedTest

@@ -73,9 +73,10 @@ class LabStoreTest {
         String page = Files.readString(file().resolveSibling("report.html"));
         assertThat(page)
                 .contains(
-                        "<img alt=\"Fraction of live peers reached versus fanout f\" src=\"data:image/svg+xml;base64,",
+                        "<img alt=\"Share of live peers reached versus fanout f\" src=\"data:image/svg+xml;base64,",
                         "π = 1 − e^(−fπ)")
                 .contains("<h2>Gossip</h2>", "<dt>f<dd>the fanout", "<b class=holds>holds</b>")
+                .contains("<code>starling simulate gossip --peers 10000 --mode push --fanout 2 --policy die")
                 .doesNotContain("http:", "https:", "<script");
         assertThat(Files.readString(file().resolveSibling("claims.md"))).contains("| infect-and-die |", "| holds |");
     }

@@ -1,11 +1,9 @@
 package dev.starling.lab.experiment;
 
+import static dev.starling.lab.simulations.Simulations.experiment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.lab.crowd.Links;
-import dev.starling.overlay.epidemic.gossip.GossipConfig.Mode;
-import dev.starling.overlay.epidemic.rumor.RumorConfig.Variant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,9 +11,9 @@ import org.junit.jupiter.api.Test;
 /** What makes a number worth printing: it comes again. */
 class SeriesTest {
     static final List<Experiment> ALL = List.of(
-            FloodExperiment.over(GraphKind.parse("random:6"), 1000).dead(0.1).links(new Links(0.1, 1, 5)),
-            GossipExperiment.among(1000, Mode.PUSH_PULL, 2).loss(0.2).dead(0.1),
-            new RumorExperiment(Variant.PULL, true, false, 2, 1000, 0.05));
+            experiment("flood --graph random:6 --dead 0.1 --loss 0.1 --latency-ticks 5"),
+            experiment("gossip --mode push-pull --fanout 2 --loss 0.2 --dead 0.1"),
+            experiment("rumor --variant pull --counter off --k 2 --loss 0.05"));
 
     private static List<Outcome> outcomes(Experiment experiment, int threads) {
         List<Outcome> outcomes = new ArrayList<>();

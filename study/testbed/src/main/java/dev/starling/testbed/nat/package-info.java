@@ -1,5 +1,0 @@
-/** NAT traversal experiments, which test the connectivity of peers behind every pair of NAT types. */
-@NullMarked
-package dev.starling.testbed.nat;
-
-import org.jspecify.annotations.NullMarked;
