@@ -36,6 +36,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SrpJob extends AbstractJob<SrpJob.Member> {
     private static final int SEEDS = 2;
     private static final Duration STEP = Duration.ofMillis(50);
+
+    /** Ten thousand simulated peers that start together compute for a fraction of a second in this time. */
+    private static final Duration SHORT_STEP = Duration.ofMillis(1);
+
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     /** The time that covers a peer's first five JOINs and the NAT traversals that they start. */
     private static final Duration INTRODUCTIONS = Duration.ofSeconds(10);
@@ -234,10 +238,10 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
     /** Waits in steps, because a large simulation computes for seconds, and only a report of progress can cancel it. */
     private boolean awaitReady(Member member, Runnable reportProgress) {
         JobClock.Deadline deadline = clock.deadline(settings.patience());
-        Optional<Peer.Reachability> found = member.peer.natDetection().await(STEP);
+        Optional<Peer.Reachability> found = member.peer.natDetection().await(SHORT_STEP);
         while (found.isEmpty() && !deadline.hasPassed()) {
             reportProgress.run();
-            found = member.peer.natDetection().await(STEP);
+            found = member.peer.natDetection().await(SHORT_STEP);
         }
         found.ifPresent(reachability -> {
             member.publicEndpoint = reachability.endpoint();
@@ -275,7 +279,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
                 }
                 clock.afterOverload(() -> mend(plan.missing(links(), net.cuts()), settings.patience()));
                 progress.at("linking", linked, edges.size());
-                world.sleep(STEP);
+                world.sleep(world.isSimulated() ? SHORT_STEP : STEP);
             }
             progress.at("linking", ++linked, edges.size());
             deadline.progress(linked);

@@ -40,7 +40,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "cli.frame.NetworkPreloader",
                     Forbidden.EXECUTORS,
                     "has classes initialised on another core before there is a world"),
-            new Exemption("cli.transfer.Spool", Forbidden.THREADS, "deletes its folder if a signal ends the JVM"),
+            new Exemption("cli.transfer.Spool", Forbidden.EXECUTORS, "deletes its folder if a signal ends the JVM"),
             new Exemption(
                     "cli.frame.NativeCrypto",
                     Forbidden.EXECUTORS,

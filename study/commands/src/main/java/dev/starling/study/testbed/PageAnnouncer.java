@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves a testbed's page and leads the user to it: prints its address, and opens a browser once on an interactive desktop. */
 final class PageAnnouncer implements AutoCloseable {
-    /** If a run takes longer than this to start, the user gets the page at once, which shows the progress. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-
     private final Shell shell;
     private final Console console;
     private boolean opensBrowser;
@@ -36,8 +33,12 @@ final class PageAnnouncer implements AutoCloseable {
                 && Platform.current().hasDesktop(shell.environment());
     }
 
-    /** Starts serving, and reports that at once in JSON output. Without its page, the testbed still runs. */
-    synchronized void serve(int port, Runs runs) {
+    /**
+     * Starts serving, and reports that at once in JSON output. Without its page, the testbed still runs.
+     *
+     * @param patience the time after which the user gets the page even if the run is still starting, and sees its progress there
+     */
+    synchronized void serve(int port, Runs runs, Duration patience) {
         PageServer opened;
         try {
             opened = PageServer.open(port, runs);
@@ -54,7 +55,7 @@ final class PageAnnouncer implements AutoCloseable {
         if (console.json()) {
             console.out().lineNow(new PageEvent(opened.url()));
         }
-        CompletableFuture.delayedExecutor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(this::announceEarly);
     }
 

@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.World;
+import dev.starling.testbed.live.PeersProtocol;
 import dev.starling.testbed.observe.ObservationLog;
 import dev.starling.testbed.run.Protocol;
 import dev.starling.testbed.run.Run;
@@ -16,6 +17,7 @@ import dev.starling.testbed.scenario.Recording;
 import dev.starling.testbed.trace.SpanSink;
 import dev.starling.testbed.web.Runs;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs scenarios for the command line, either to their end, or with a page and typed commands until the user quits. */
 final class TestbedRunner {
     private static final int OBSERVATIONS_MAX = 200_000;
+
+    /** A small network is usually ready within this time, so that its page can open with the first results. */
+    private static final Duration QUICK_START = Duration.ofSeconds(2);
 
     private final Shell shell;
     private final Console console;
@@ -82,6 +87,7 @@ final class TestbedRunner {
     int runInteractively(Scenario first, OptionalInt port, boolean opensBrowser, boolean endsWithScenario) {
         requireFeasible(first.setup());
         Runs runs = new Runs(first);
+        Duration patience = first.setup().peers() > PeersProtocol.FULL_MESH_PEERS_MAX ? Duration.ZERO : QUICK_START;
         try (PageAnnouncer page = new PageAnnouncer(shell, console, opensBrowser)) {
             TestbedConsole typed = new TestbedConsole(shell, console, progress);
             superseded = () -> typed.hasQuit() || runs.wantsNext();
@@ -96,7 +102,7 @@ final class TestbedRunner {
                 Consumer<Run> beforeStart = run -> {
                     runs.starting(run);
                     if (isFirst) {
-                        port.ifPresent(number -> page.serve(number, runs));
+                        port.ifPresent(number -> page.serve(number, runs, patience));
                     }
                 };
                 exitCode = run(next.get(), OBSERVATIONS_MAX, reporter, beforeStart, (run, _) -> {

@@ -147,9 +147,13 @@ public record PeersProtocol(MainJob.Transport transport, Topology topology, Dura
                 : Optional.empty();
     }
 
-    /** Returns a lower bound of the heap, from the measurements on the performance page. */
+    /** Returns a lower bound of the heap. The factors are a little below what simulated peers and their links retain after the start. */
     private long heapKibibytes(int peers, long links) {
-        return transport == MainJob.Transport.UDP ? 40L * peers + 2 * links : 40L * peers + 30 * links;
+        return switch (transport) {
+            case UDP -> 50L * peers + 2 * links;
+            case TCP, WS -> 20L * peers + 40 * links;
+            case QUIC -> 100L * peers + 90 * links;
+        };
     }
 
     @Override

@@ -381,7 +381,7 @@ public final class Run implements AutoCloseable {
         }
         anyFinished = true;
         // If the queue is full, the driving thread is not waiting.
-        var unused = queries.offer(new CompletableFuture<>());
+        var _ = queries.offer(new CompletableFuture<>());
         return true;
     }
 

@@ -96,13 +96,35 @@ public final class ScenarioFile {
     }
 
     private static Set<String> keys(Protocol.Kind kind) {
-        String own = switch (kind) {
-            case PEERS -> "world peers checks lesson topology patience whole lasts links";
-            case OVERLAY -> "world peers checks lesson rounds";
-            case DEMO -> "";
-        };
-        return Set.of(
-                ("name about seed event " + kind.key() + " " + own).strip().split(" ", -1));
+        Set<String> keys = new TreeSet<>(List.of("name", "about", "seed", "event", kind.key()));
+        keys.addAll(
+                switch (kind) {
+                    case PEERS ->
+                        List.of(
+                                "world",
+                                "peers",
+                                "checks",
+                                "lesson",
+                                "topology",
+                                "patience",
+                                "whole",
+                                "lasts",
+                                "links");
+                    case OVERLAY -> List.of("world", "peers", "checks", "lesson", "rounds");
+                    case DEMO -> List.of();
+                });
+        return keys;
+    }
+
+    private static Set<String> eventKeys(Protocol.Kind kind) {
+        Set<String> keys = new TreeSet<>(List.of("do", "expect", "check", "say", "see", "press"));
+        keys.addAll(
+                switch (kind) {
+                    case PEERS -> List.of("at", "show");
+                    case OVERLAY -> List.of("round");
+                    case DEMO -> List.of();
+                });
+        return keys;
     }
 
     private static String exampleEvent(Protocol.Kind kind) {
@@ -149,12 +171,7 @@ public final class ScenarioFile {
 
     private static Step step(JsonNode event, int number, Setup setup, int rounds) {
         Protocol.Kind kind = setup.protocol().kind();
-        String own = switch (kind) {
-            case PEERS -> " at show";
-            case OVERLAY -> " round";
-            case DEMO -> "";
-        };
-        rejectUnknownKeys(event, Set.of(("do expect check say see press" + own).split(" ", -1)), "event.");
+        rejectUnknownKeys(event, eventKeys(kind), "event.");
         Cue cue = switch (kind) {
             case PEERS -> Cue.after(duration(event, "event.", "at", null));
             case OVERLAY -> Cue.afterRounds(number(event, "round", 0, 1, rounds) - 1);

@@ -158,7 +158,7 @@ final class TestbedRoutes implements Site {
     }
 
     private WebAnswer start(Scenario scenario) {
-        var unused = runs.request(scenario, 0);
+        var _ = runs.request(scenario, 0);
         return accepted();
     }
 

@@ -24,7 +24,7 @@ event:
     press: Remove Dave
     expect: {aliceMembers: 3, bobMembers: 3, carolMembers: 4, daveMembers: 4}
     check: A removal takes effect on one side first
-    say: Dave's laptop has been stolen. You are Alice, and you remove him while the partition lasts. Which devices will know?
+    say: Dave's laptop has been stolen. You are Alice, and you remove Dave while the partition lasts. Which devices will know?
     see: >-
       Only Alice's and Bob's. The removal is a signed entry in the space's log, and travels like any other change. It also replaces the
       key, and encrypts the new one for each remaining member, including Carol.
@@ -38,15 +38,15 @@ event:
     press: End the partition
     expect: {agree: true, carolList: "bread, cake, eggs, milk", daveMembers: 3}
     check: The members agree, and the removed member's late change is hidden
-    say: The partition ends. Dave has added both milk and beer. Which of them will stay on the list, and will his laptop get the cake?
+    say: The partition ends. Dave has added both milk and beer. Which of them will stay on the list, and will the stolen laptop get the cake?
     see: >-
-      The milk stays, and Carol's device hides the beer. The removal names the last change by Dave that Alice had seen, and only his changes
-      up to that one count. Timestamps could not decide this, because a thief can backdate them. The laptop cannot get the cake, which has the new key.
+      The milk stays, and Carol's device hides the beer. The removal names the last change by Dave that Alice had seen, and Dave's later
+      changes do not count. Timestamps could not decide this, because a thief can backdate them. The laptop cannot get the cake, which has the new key.
   - do: restore dave
     press: Accept the hidden change
     expect: {agree: true, bobList: "beer, bread, cake, eggs, milk", bobMembers: 3}
     check: An administrator can restore hidden changes without readmitting their author
-    say: Dave calls to say that he added the beer himself, just before the theft. Is his change lost?
+    say: It turns out that the beer was not from the thief: Dave added it just before the theft. Is that change lost?
     see: >-
       No. The devices have hidden it, but not deleted it, so Alice can accept it. The stolen laptop stays removed, and Dave needs an
       invitation for a new device.

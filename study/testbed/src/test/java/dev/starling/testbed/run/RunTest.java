@@ -114,7 +114,7 @@ class RunTest {
         try (SimulatedRun fast = SimulatedRun.play(script);
                 SimulatedRun watched = SimulatedRun.start(script)) {
             watched.run().watch();
-            var unused = watched.run().setSpeed("37");
+            var _ = watched.run().setSpeed("37");
             watched.run().drive(watched.run().script()::isOver);
 
             assertThat(fast.run().script().held())
