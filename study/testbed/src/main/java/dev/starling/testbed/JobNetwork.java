@@ -204,12 +204,10 @@ final class JobNetwork {
 
     private void sent(long nowNs, int from, int to, byte[] data) {
         SrpCodec.Decoded decoded = SrpCodec.decode(data);
-        String kind = kind(from, to, decoded);
-        if (kind.equals("PUBLISH") && decoded instanceof SrpCodec.Decoded.Ok ok) {
-            flights.sent(nowNs, from, to, kind, data, item(ok.packet().packetId()));
-        } else {
-            flights.sent(nowNs, from, to, kind, data);
-        }
+        String item = decoded instanceof SrpCodec.Decoded.Ok ok && ok.packet().type() == SrpType.PUBLISH
+                ? item(ok.packet().packetId())
+                : "";
+        flights.sent(nowNs, from, to, kind(from, to, decoded), data, item);
     }
 
     /** Returns the item name under which observations report a published packet. */
@@ -237,7 +235,7 @@ final class JobNetwork {
     /** Reports that a peer has written a complete message to another. */
     void messageSent(int from, PeerId to, String kind, byte[] content) {
         if (watch.on()) {
-            number(to).ifPresent(other -> flights.sent(nowNs(), from, other, kind, content));
+            number(to).ifPresent(other -> flights.sent(nowNs(), from, other, kind, content, ""));
         }
     }
 

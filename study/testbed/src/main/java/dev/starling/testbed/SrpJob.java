@@ -3,6 +3,8 @@ package dev.starling.testbed;
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.groups.SrpObserver;
+import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -59,6 +61,17 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
             channels =
                     DatagramBankChannels.of(bank, cluster, (to, kind, bytes) -> net.bankSends(number, to, kind, bytes));
             publicEndpoint = peer.srpEndpoint();
+        }
+
+        /** Publishes in the group. Only a peer that does so gets an observer, which keeps large networks small. */
+        Publication publish(String text) {
+            List<SrpObserver> observers = InternalPeer.of(peer).observers().ofFeature(SrpObserver.class);
+            synchronized (this) {
+                if (observers.stream().noneMatch(PublicationObserver.class::isInstance)) {
+                    observers.add(new PublicationObserver(net, number));
+                }
+            }
+            return cluster.publish(text);
         }
 
         /** Opens both ends of the bank channels to a linked peer. */
@@ -307,14 +320,12 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
         Member source = member(from);
         clock.afterOverload(this::restoreLinks);
         BitSet others = JobStats.others(from, members.keySet());
-        long begunNs = net.nowNs();
-        Publication publication = source.cluster.publish(text);
+        Publication publication = source.publish(text);
         Bytes id = clock.await(publication.stored(), settings.patience())
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.TIMEOUT,
                         "peer " + from + " did not publish the message in time; "
                                 + clock.overload().orElse("try again")));
-        net.published(from, JobNetwork.item(id), text, begunNs);
         return counts.awaitReceivers(id, others, world, settings.patience(), progress);
     }
 

@@ -77,10 +77,12 @@ class SnapshotOfJobTest {
             for (Observation seen : log.since(0, 100_000).observations()) {
                 if (seen instanceof Observation.Sent each && each.kind().equals("PAYMENT")) {
                     sent.put(each.message(), each);
-                } else if (seen instanceof Observation.Received each && sent.containsKey(each.message())) {
-                    boolean sentBefore =
-                            sent.get(each.message()).timeNs() <= cut.get(Bytes.utf8("peer-" + each.from()));
-                    boolean receivedBefore = each.timeNs() < cut.get(Bytes.utf8("peer-" + each.to()));
+                } else if (seen instanceof Observation.Received each
+                        && sent.containsKey(each.sent().message())) {
+                    boolean sentBefore = each.sent().timeNs()
+                            <= cut.get(Bytes.utf8("peer-" + each.sent().from()));
+                    boolean receivedBefore = each.timeNs()
+                            < cut.get(Bytes.utf8("peer-" + each.sent().to()));
                     crossing[0] += sentBefore && !receivedBefore ? 1 : 0;
                     crossing[1] += receivedBefore && !sentBefore ? 1 : 0;
                 }
@@ -113,11 +115,12 @@ class SnapshotOfJobTest {
                 if (each instanceof Observation.Sent message) {
                     sent.put(message.message(), message);
                 } else if (each instanceof Observation.Received message
-                        && message.kind().equals("PAYMENT")) {
-                    long senderCutNs = result.recordedNs().get(Bytes.utf8("peer-" + message.from()));
-                    long receiverCutNs = result.recordedNs().get(Bytes.utf8("peer-" + message.to()));
-                    boolean crosses =
-                            sent.get(message.message()).timeNs() < senderCutNs && message.timeNs() > receiverCutNs;
+                        && message.sent().kind().equals("PAYMENT")) {
+                    long senderCutNs = result.recordedNs()
+                            .get(Bytes.utf8("peer-" + message.sent().from()));
+                    long receiverCutNs = result.recordedNs()
+                            .get(Bytes.utf8("peer-" + message.sent().to()));
+                    boolean crosses = message.sent().timeNs() < senderCutNs && message.timeNs() > receiverCutNs;
                     inFlight += crosses ? 1 : 0;
                 }
             }

@@ -2,12 +2,12 @@ package dev.starling.testbed.check;
 
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.run.Verdict;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 
 /** Checks that every received message was sent earlier, and to the peer that received it. */
 final class CausalityChecker implements Checker {
-    private final Map<Long, Observation.Sent> open = new HashMap<>();
+    private final Set<Observation.Sent> open = new HashSet<>();
     private String broken = "";
     private long arrivals;
 
@@ -16,24 +16,19 @@ final class CausalityChecker implements Checker {
     @Override
     public void saw(Observation observation) {
         if (observation instanceof Observation.Sent sent) {
-            open.put(sent.message(), sent);
+            open.add(sent);
         } else if (observation instanceof Observation.Received received) {
             arrived(received);
         } else if (observation instanceof Observation.Lost lost) {
-            open.remove(lost.message());
+            open.remove(lost.sent());
         }
     }
 
     private void arrived(Observation.Received received) {
         arrivals++;
-        Observation.Sent sent = open.remove(received.message());
-        boolean right = sent != null
-                && sent.timeNs() <= received.timeNs()
-                && sent.from() == received.from()
-                && sent.to() == received.to()
-                && sent.bytes() == received.bytes();
+        boolean right = open.remove(received.sent()) && received.sent().timeNs() <= received.timeNs();
         if (!right && broken.isEmpty()) {
-            broken = "the arrival " + received + " does not match " + (sent == null ? "any sent message" : sent);
+            broken = "the arrival " + received + " does not follow the sending of its message";
         }
     }
 

@@ -33,12 +33,12 @@ final class CutChecker implements Checker {
             doomed.add(sent.message());
             stopped++;
         } else if (observation instanceof Observation.Lost lost) {
-            doomed.remove(lost.message());
+            doomed.remove(lost.sent().message());
         } else if (observation instanceof Observation.Received received
-                && doomed.remove(received.message())
+                && doomed.remove(received.sent().message())
                 && broken.isEmpty()) {
-            broken = "a " + received.kind() + " passed from " + received.from() + " to " + received.to()
-                    + ", which are cut";
+            broken = "a " + received.sent().kind() + " passed from "
+                    + received.sent().from() + " to " + received.sent().to() + ", which are cut";
         }
     }
 

@@ -53,11 +53,6 @@ public record WorldRun(
             return new Plan(other, warmUp, publications, delays);
         }
 
-        /** Returns the kind of message that carries items. */
-        String carrier() {
-            return settings.transport() == MainJob.Transport.UDP ? "PUBLISH" : "MESSAGE";
-        }
-
         /**
          * Returns a peer's index in the order of opening. The bootstrap nodes, which have negative numbers, come first.
          */
@@ -71,10 +66,9 @@ public record WorldRun(
     private static final class Collector implements Watch {
         private final Plan plan;
         private final Map<String, Long> published = new HashMap<>();
-        private final List<Observation.Delivered> delivered = new ArrayList<>();
-        private final Map<Long, Long> sent = new HashMap<>();
+        private final List<Long> delaysNs = new ArrayList<>();
         private final List<Carried> carried = new ArrayList<>();
-        private boolean warm;
+        private long warmNs = Long.MAX_VALUE;
 
         Collector(Plan plan) {
             this.plan = plan;
@@ -84,35 +78,28 @@ public record WorldRun(
         public synchronized void saw(Observation observation) {
             if (observation instanceof Observation.Published item) {
                 published.put(item.item(), item.timeNs());
-            } else if (observation instanceof Observation.Delivered item) {
-                delivered.add(item);
-            } else if (observation instanceof Observation.Sent message
-                    && !warm
-                    && message.kind().equals(plan.carrier())) {
-                sent.put(message.message(), message.timeNs());
-            } else if (observation instanceof Observation.Received message) {
-                Long sentNs = sent.remove(message.message());
-                if (sentNs != null) {
-                    long apartNs = plan.delays.delayNs(plan.opened(message.from()), plan.opened(message.to()));
-                    carried.add(new Carried(message.timeNs() - sentNs, apartNs));
-                }
+            } else if (observation instanceof Observation.Delivered item
+                    && published.get(item.item()) instanceof Long atNs) {
+                delaysNs.add(item.timeNs() - atNs);
+            } else if (observation instanceof Observation.Received(long timeNs, Observation.Sent sent)
+                    && !sent.item().isEmpty()
+                    && sent.timeNs() < warmNs) {
+                long apartNs = plan.delays.delayNs(plan.opened(sent.from()), plan.opened(sent.to()));
+                carried.add(new Carried(timeNs - sent.timeNs(), apartNs));
             }
         }
 
         /** Ends the warm-up: discards its publications and returns the messages that carried them. */
-        synchronized List<Carried> begin() {
-            warm = true;
+        synchronized List<Carried> begin(long nowNs) {
+            warmNs = nowNs;
             published.clear();
-            delivered.clear();
+            delaysNs.clear();
             return List.copyOf(carried);
         }
 
         synchronized WorldRun result(boolean started) {
-            long[] delays = delivered.stream()
-                    .filter(item -> published.containsKey(item.item()))
-                    .mapToLong(item -> item.timeNs() - published.getOrDefault(item.item(), 0L))
-                    .sorted()
-                    .toArray();
+            long[] delays =
+                    delaysNs.stream().mapToLong(Long::longValue).sorted().toArray();
             return new WorldRun(
                     started,
                     plan.publications,
@@ -136,7 +123,7 @@ public record WorldRun(
             boolean started = job.start();
             for (int i = 0; i < all; i++) {
                 if (i == plan.warmUp) {
-                    warm.accept(collector.begin());
+                    warm.accept(collector.begin(world.elapsed().toNanos()));
                 }
                 job.publish(random.nextInt(plan.settings.peers()), "item " + i);
                 progress.at("publishing in the " + world.name() + " world", i + 1, all);

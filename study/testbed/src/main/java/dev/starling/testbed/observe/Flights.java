@@ -5,11 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +27,11 @@ public final class Flights {
 
     private record Key(int to, long content) {}
 
-    private record Flight(Key key, long message, int from, long sentNs, String kind) {}
+    private record Flight(Key key, Observation.Sent sent) {}
 
     private final Watch watch;
     private final Map<Key, ArrayDeque<Flight>> byContent = new HashMap<>();
-    private final ArrayDeque<Flight> bySending = new ArrayDeque<>();
-    private final Set<Long> open = new HashSet<>();
+    private final SequencedMap<Long, Flight> bySending = new LinkedHashMap<>();
     private long messages;
 
     /** Creates a tracker that reports to this observer. */
@@ -40,38 +39,32 @@ public final class Flights {
         this.watch = watch;
     }
 
-    /** Reports a sent message. */
-    public synchronized void sent(long nowNs, int from, int to, String kind, byte[] content) {
-        expire(nowNs);
-        Flight flight = new Flight(new Key(to, hash(content)), messages++, from, nowNs, kind);
-        byContent.computeIfAbsent(flight.key, key -> new ArrayDeque<>(2)).add(flight);
-        bySending.add(flight);
-        open.add(flight.message);
-        watch.saw(new Observation.Sent(nowNs, flight.message, from, to, kind, content.length));
-    }
-
-    /** Reports a sent message that carries a published item. */
+    /**
+     * Reports a sent message.
+     *
+     * @param item the published item that it carries, or an empty string
+     */
     public synchronized void sent(long nowNs, int from, int to, String kind, byte[] content, String item) {
-        watch.carries(messages, item);
-        sent(nowNs, from, to, kind, content);
+        expire(nowNs);
+        Observation.Sent sent = new Observation.Sent(nowNs, messages++, from, to, kind, content.length, item);
+        Flight flight = new Flight(new Key(to, hash(content)), sent);
+        byContent.computeIfAbsent(flight.key, key -> new ArrayDeque<>(2)).add(flight);
+        bySending.put(sent.message(), flight);
+        watch.saw(sent);
     }
 
     /** Reports a message that was dropped at the sender. */
     public synchronized void stopped(long nowNs, int from, int to, String kind, int bytes, String reason) {
-        long message = messages++;
-        watch.saw(new Observation.Sent(nowNs, message, from, to, kind, bytes));
-        watch.saw(new Observation.Lost(nowNs, message, from, to, kind, reason));
+        Observation.Sent sent = new Observation.Sent(nowNs, messages++, from, to, kind, bytes, "");
+        watch.saw(sent);
+        watch.saw(new Observation.Lost(nowNs, sent, reason));
     }
 
-    /**
-     * Reports a message that the network dropped. It is ignored if its send was not observed.
-     *
-     * @param reason a human-readable reason
-     */
+    /** Reports a message that the network dropped, with a reason for the user. It is ignored if its send was not observed. */
     public synchronized void lost(long nowNs, int from, int to, byte[] content, String reason) {
-        Flight flight = take(new Key(to, hash(content)), Optional.of(from));
-        if (flight != null) {
-            watch.saw(new Observation.Lost(nowNs, flight.message, flight.from, to, flight.kind, reason));
+        Observation.Sent sent = take(new Key(to, hash(content)), Optional.of(from));
+        if (sent != null) {
+            watch.saw(new Observation.Lost(nowNs, sent, reason));
         }
     }
 
@@ -81,27 +74,27 @@ public final class Flights {
      * @param from the sender, if the receiver knows it; several peers may have sent the same content
      */
     public synchronized void received(long nowNs, Optional<Integer> from, int to, byte[] content) {
-        Flight flight = take(new Key(to, hash(content)), from);
-        if (flight != null) {
-            watch.saw(new Observation.Received(nowNs, flight.message, flight.from, to, flight.kind, content.length));
+        Observation.Sent sent = take(new Key(to, hash(content)), from);
+        if (sent != null) {
+            watch.saw(new Observation.Received(nowNs, sent));
         }
     }
 
     /** Removes and returns the oldest matching message in flight. */
-    private @Nullable Flight take(Key key, Optional<Integer> from) {
+    private Observation.@Nullable Sent take(Key key, Optional<Integer> from) {
         ArrayDeque<Flight> waiting = byContent.get(key);
         if (waiting == null) {
             return null;
         }
         for (Iterator<Flight> each = waiting.iterator(); each.hasNext(); ) {
-            Flight flight = each.next();
-            if (from.isEmpty() || from.get() == flight.from) {
+            Observation.Sent sent = each.next().sent;
+            if (from.isEmpty() || from.get() == sent.from()) {
                 each.remove();
                 if (waiting.isEmpty()) {
                     byContent.remove(key);
                 }
-                open.remove(flight.message);
-                return flight;
+                bySending.remove(sent.message());
+                return sent;
             }
         }
         return null;
@@ -109,29 +102,13 @@ public final class Flights {
 
     private void expire(long nowNs) {
         while (!bySending.isEmpty()) {
-            Flight oldest = bySending.peek();
-            boolean late = nowNs - oldest.sentNs > TIMEOUT_NS || bySending.size() >= MAX;
-            if (open.contains(oldest.message)) {
-                if (!late) {
-                    return;
-                }
-                lose(oldest, nowNs);
+            Flight oldest = bySending.sequencedValues().getFirst();
+            if (nowNs - oldest.sent.timeNs() <= TIMEOUT_NS && bySending.size() < MAX) {
+                return;
             }
-            bySending.poll();
+            take(oldest.key, Optional.empty());
+            watch.saw(new Observation.Lost(nowNs, oldest.sent, "not seen to arrive within 5 s"));
         }
-    }
-
-    private void lose(Flight flight, long nowNs) {
-        open.remove(flight.message);
-        ArrayDeque<Flight> waiting = byContent.get(flight.key);
-        if (waiting != null) {
-            waiting.remove(flight);
-            if (waiting.isEmpty()) {
-                byContent.remove(flight.key);
-            }
-        }
-        watch.saw(new Observation.Lost(
-                nowNs, flight.message, flight.from, flight.key.to, flight.kind, "not seen to arrive within 5 s"));
     }
 
     private static long hash(byte[] content) {

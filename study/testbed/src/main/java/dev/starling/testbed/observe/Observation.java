@@ -28,18 +28,20 @@ public sealed interface Observation {
     /**
      * A message was sent.
      *
-     * @param message its number, which also appears in {@link Received} and {@link Lost}
+     * @param message its number
      * @param kind the message type in its protocol
+     * @param item the published item that it carries, or an empty string
      */
-    record Sent(long timeNs, long message, int from, int to, String kind, int bytes) implements Observation {}
+    record Sent(long timeNs, long message, int from, int to, String kind, int bytes, String item)
+            implements Observation {}
 
     /** A message has arrived. */
-    record Received(long timeNs, long message, int from, int to, String kind, int bytes) implements Observation {}
+    record Received(long timeNs, Sent sent) implements Observation {}
 
     /** A message was lost. */
-    record Lost(long timeNs, long message, int from, int to, String kind, String reason) implements Observation {}
+    record Lost(long timeNs, Sent sent, String reason) implements Observation {}
 
-    /** The application of a peer publishes an item. */
+    /** The application of a peer publishes an item. This is observed before any message carries it. */
     record Published(long timeNs, int peer, String item, String text) implements Observation {}
 
     /** An item was delivered to a peer's application for the first time. */

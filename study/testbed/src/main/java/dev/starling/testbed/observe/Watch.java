@@ -17,9 +17,6 @@ public interface Watch {
     /** Receives one observation. */
     void saw(Observation observation);
 
-    /** Reports that the message with this number, which is about to be sent, carries a published item. */
-    default void carries(long message, String item) {}
-
     /** Returns whether observations are used. Callers check this before doing expensive work. */
     default boolean on() {
         return true;

@@ -2,6 +2,7 @@ package dev.starling.testbed.web;
 
 import static dev.starling.testbed.web.JsonBytes.row;
 
+import dev.starling.internal.inspector.recording.Log;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ final class HistoryJson {
     private HistoryJson() {}
 
     static byte[] of(ObservationLog log, long from, int most) {
-        ObservationLog.Batch batch = log.since(from, most);
+        Log.Batch<Observation> batch = log.since(from, most);
         HistoryJson history = new HistoryJson();
         return JsonBytes.object(json -> {
             json.writeNumberProperty("oldest", log.oldest());
@@ -41,8 +42,10 @@ final class HistoryJson {
         switch (observation) {
             case Observation.Sent sent ->
                 row(json, 0, sent.timeNs(), sent.message(), sent.from(), sent.to(), word(sent.kind()), sent.bytes());
-            case Observation.Received received -> row(json, 1, received.timeNs(), received.message());
-            case Observation.Lost lost -> row(json, 2, lost.timeNs(), lost.message(), word(lost.reason()));
+            case Observation.Received received ->
+                row(json, 1, received.timeNs(), received.sent().message());
+            case Observation.Lost lost ->
+                row(json, 2, lost.timeNs(), lost.sent().message(), word(lost.reason()));
             case Observation.Published item -> row(json, 3, item.timeNs(), item.peer(), word(item.item()), item.text());
             case Observation.Delivered item -> row(json, 4, item.timeNs(), item.peer(), word(item.item()));
             case Observation.PeerUp up -> row(json, 5, up.timeNs(), up.peer(), up.id(), up.address());

@@ -20,7 +20,7 @@ final class LifecycleEventBuffer {
     /** Subscribes to a log. */
     LifecycleEventBuffer(ObservationLog log) {
         synchronized (log) {
-            from = log.count();
+            from = log.oldest();
             log.follow(this::saw);
         }
     }

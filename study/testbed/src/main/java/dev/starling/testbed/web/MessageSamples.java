@@ -50,8 +50,8 @@ final class MessageSamples {
                     waiting.put(sent.message(), sent);
                 }
             }
-            case Observation.Received received -> end(received.message(), received.timeNs(), false);
-            case Observation.Lost lost -> end(lost.message(), lost.timeNs(), true);
+            case Observation.Received received -> end(received.sent().message(), received.timeNs(), false);
+            case Observation.Lost lost -> end(lost.sent().message(), lost.timeNs(), true);
             case Observation.Obeyed done -> {
                 if (obeyed.size() < OBEYED_MAX) {
                     obeyed.add(done);

@@ -52,9 +52,9 @@ final class ObservationTotals {
                 traffic.sent++;
                 traffic.bytes += sent.bytes();
             }
-            case Observation.Received received -> traffic(received.kind()).received++;
+            case Observation.Received received -> traffic(received.sent().kind()).received++;
             case Observation.Lost lost -> {
-                traffic(lost.kind()).lost++;
+                traffic(lost.sent().kind()).lost++;
                 lostByReason.merge(lostByReason.size() < KINDS_MAX ? lost.reason() : "other", 1L, Long::sum);
             }
             case Observation.Published published -> items.published(published);

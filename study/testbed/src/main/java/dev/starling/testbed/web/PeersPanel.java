@@ -3,6 +3,7 @@ package dev.starling.testbed.web;
 import dev.starling.internal.http.site.EventStream;
 import dev.starling.internal.http.site.WebAnswer;
 import dev.starling.internal.http.site.WebRequest;
+import dev.starling.internal.inspector.recording.Log;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.live.PeersNetwork;
@@ -177,8 +178,8 @@ final class PeersPanel implements Panel {
         ObservationLog log = run.log();
         long end = log.count();
         while (next < end) {
-            ObservationLog.Batch batch = log.since(next, (int) Math.min(CHUNK, end - next));
-            missed += batch.missed();
+            Log.Batch<Observation> batch = log.since(next, (int) Math.min(CHUNK, end - next));
+            missed += batch.first() - next;
             long number = batch.first();
             for (Observation observation : batch.observations()) {
                 if (!lifecycleEvents.covers(number++, observation)) {

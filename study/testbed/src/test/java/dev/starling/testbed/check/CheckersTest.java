@@ -91,18 +91,14 @@ class CheckersTest {
 
     @Test
     void an_arrival_without_its_sending_is_found() {
-        Observation sent = new Sent(5, 7, 0, 1, "A", 10);
-        assertThat(verdict("causality", "true", sent, new Received(6, 7, 0, 1, "A", 10))
-                        .held())
+        Sent sent = new Sent(5, 7, 0, 1, "A", 10, "");
+        assertThat(verdict("causality", "true", sent, new Received(6, sent)).held())
                 .isTrue();
-        assertThat(verdict("causality", "true", new Received(6, 7, 0, 1, "A", 10))
-                        .held())
-                .isFalse();
-        assertThat(verdict("causality", "true", sent, new Received(4, 7, 0, 1, "A", 10))
-                        .held())
+        assertThat(verdict("causality", "true", new Received(6, sent)).held()).isFalse();
+        assertThat(verdict("causality", "true", sent, new Received(4, sent)).held())
                 .as("before it was sent")
                 .isFalse();
-        assertThat(verdict("causality", "true", sent, new Received(6, 7, 0, 2, "A", 10))
+        assertThat(verdict("causality", "true", sent, new Received(6, new Sent(5, 7, 0, 2, "A", 10, "")))
                         .held())
                 .as("elsewhere")
                 .isFalse();
@@ -111,10 +107,10 @@ class CheckersTest {
     @Test
     void a_message_through_a_cut_is_found() {
         Observation cut = new Obeyed(1, "partition 0 | 1,2", true, "");
-        Observation sent = new Sent(2, 7, 0, 1, "A", 10);
-        Observation received = new Received(3, 7, 0, 1, "A", 10);
+        Sent sent = new Sent(2, 7, 0, 1, "A", 10, "");
+        Observation received = new Received(3, sent);
         assertThat(verdict("cuts-hold", "true", cut, sent, received).held()).isFalse();
-        Observation stopped = new Sent(2, 8, 0, 1, "A", 10);
+        Observation stopped = new Sent(2, 8, 0, 1, "A", 10, "");
         assertThat(verdict("cuts-hold", "true", cut, stopped, new Asked(2, "heal"), sent, received)
                         .held())
                 .isTrue();
@@ -125,8 +121,8 @@ class CheckersTest {
 
     @Test
     void a_new_shape_heals_single_links_and_no_partition() {
-        Observation sent = new Sent(3, 7, 0, 1, "A", 10);
-        Observation received = new Received(4, 7, 0, 1, "A", 10);
+        Sent sent = new Sent(3, 7, 0, 1, "A", 10, "");
+        Observation received = new Received(4, sent);
         Observation shape = new Asked(2, "topology ring");
         assertThat(verdict("cuts-hold", "true", new Obeyed(1, "partition 0 | 1,2", true, ""), shape, sent, received)
                         .held())
@@ -135,7 +131,7 @@ class CheckersTest {
                                 "cuts-hold",
                                 "true",
                                 new Obeyed(1, "cut 0 1", true, ""),
-                                new Sent(1, 8, 0, 1, "A", 10),
+                                new Sent(1, 8, 0, 1, "A", 10, ""),
                                 shape,
                                 sent,
                                 received)

@@ -153,7 +153,7 @@ class ChangingNetworkTest {
                 .map(Observation.Lost.class::cast)
                 .isNotEmpty()
                 .allSatisfy(lost -> {
-                    assertThat(lost.to()).isEqualTo(4);
+                    assertThat(lost.sent().to()).isEqualTo(4);
                     assertThat(lost.reason()).isEqualTo("nobody there any more");
                 });
     }

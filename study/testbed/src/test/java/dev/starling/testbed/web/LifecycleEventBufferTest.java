@@ -16,12 +16,12 @@ class LifecycleEventBufferTest {
         LifecycleEventBuffer news = new LifecycleEventBuffer(log);
         log.saw(published);
         for (int message = 0; message < 100; message++) {
-            log.saw(new Observation.Sent(2, message, 0, 1, "PING", 10));
+            log.saw(new Observation.Sent(2, message, 0, 1, "PING", 10, ""));
         }
-        assertThat(news.take()).containsExactly(published);
+        assertThat(news.take()).containsExactly(before, published);
         assertThat(news.take()).isEmpty();
         assertThat(news.missed()).isZero();
-        assertThat(news.covers(0, before)).isFalse();
+        assertThat(news.covers(0, before)).isTrue();
         assertThat(news.covers(1, published)).isTrue();
     }
 }

@@ -44,7 +44,7 @@ final class PeersPanelTest {
             bed.live().submit("pause").join();
             ObservationLog log = bed.live().log();
             for (long end = log.count(); log.oldest() < end; ) {
-                log.saw(new Observation.Sent(1, -1, 0, 1, "PING", 10));
+                log.saw(new Observation.Sent(1, -1, 0, 1, "PING", 10, ""));
             }
             try (PeersPanel feed = new PeersPanel(bed.live(), bed.peers(), 1)) {
                 assertThat(new String(feed.fullState(), UTF_8))

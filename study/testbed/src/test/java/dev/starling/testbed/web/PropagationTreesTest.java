@@ -2,10 +2,16 @@ package dev.starling.testbed.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.peer.World;
+import dev.starling.testbed.MainJob;
+import dev.starling.testbed.Progress;
+import dev.starling.testbed.Topology;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import dev.starling.testbed.trace.Trace;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +28,13 @@ final class PropagationTreesTest {
     }
 
     private void passes(String item, int from, int to, long sentNs, long receivedNs) {
-        log.carries(message, item);
-        log.saw(new Observation.Sent(sentNs, message, from, to, "PUBLISH", 10));
-        log.saw(new Observation.Received(receivedNs, message++, from, to, "PUBLISH", 10));
+        log.saw(new Observation.Received(receivedNs, sent(item, from, to, sentNs)));
+    }
+
+    private Observation.Sent sent(String item, int from, int to, long sentNs) {
+        Observation.Sent sent = new Observation.Sent(sentNs, message++, from, to, "PUBLISH", 10, item);
+        log.saw(sent);
+        return sent;
     }
 
     private Map<String, String> parents() {
@@ -58,16 +68,6 @@ final class PropagationTreesTest {
     }
 
     @Test
-    void who_has_it_before_its_publisher_has_written_it_down_is_on_the_way_too() {
-        passes(0, 1, 1, 10);
-        log.saw(new Observation.Delivered(10, 1, "x"));
-        log.saw(new Observation.Published(0, 0, "x", "hello"));
-        passes(1, 2, 11, 20);
-        log.saw(new Observation.Delivered(20, 2, "x"));
-        assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1"));
-    }
-
-    @Test
     void a_spare_copy_of_one_message_is_not_the_way_of_the_next() {
         log.saw(new Observation.Published(0, 0, "w", "before"));
         passes("w", 0, 1, 1, 10);
@@ -85,26 +85,11 @@ final class PropagationTreesTest {
     }
 
     @Test
-    void two_that_are_given_before_they_are_written_down_have_each_their_own_way() {
-        passes("w", 0, 2, 1, 10);
-        passes("x", 1, 2, 1, 11);
-        log.saw(new Observation.Delivered(12, 2, "x"));
-        log.saw(new Observation.Delivered(12, 2, "w"));
-        log.saw(new Observation.Published(0, 0, "w", "before"));
-        log.saw(new Observation.Published(0, 1, "x", "hello"));
-        PropagationTrees trees = new PropagationTrees(log);
-        assertThat(trees.spans("w").orElseThrow().getLast().name()).isEqualTo("PUBLISH 0 → 2");
-        assertThat(trees.spans("x").orElseThrow().getLast().name()).isEqualTo("PUBLISH 1 → 2");
-    }
-
-    @Test
     void a_way_is_as_long_as_those_have_waited_who_were_there_and_its_copies_are_counted() {
         log.saw(new Observation.Published(0, 0, "x", "hello"));
         passes(0, 1, 1, 10);
         log.saw(new Observation.Delivered(10, 1, "x"));
-        log.carries(message, "x");
-        log.saw(new Observation.Sent(11, message, 1, 0, "PUBLISH", 10));
-        log.saw(new Observation.Lost(11, message++, 1, 0, "PUBLISH", "lost on the way"));
+        log.saw(new Observation.Lost(11, sent("x", 1, 0, 11), "lost on the way"));
         log.saw(new Observation.PeerUp(500, 2, "id", "address", "peer"));
         passes(1, 2, 900, 910);
         log.saw(new Observation.Delivered(910, 2, "x"));
@@ -117,35 +102,43 @@ final class PropagationTreesTest {
     }
 
     @Test
-    void one_in_fragments_is_from_whoever_sent_the_last() {
-        log.saw(new Observation.Published(0, 0, "x", "long"));
-        passes("fragment 1", 0, 1, 1, 10);
-        passes("fragment 2", 0, 1, 1, 11);
-        log.saw(new Observation.Delivered(11, 1, "x"));
-        passes("fragment 1", 0, 2, 1, 10);
-        passes("fragment 2", 1, 2, 12, 20);
-        log.saw(new Observation.Delivered(20, 2, "x"));
-        assertThat(parents()).isEqualTo(Map.of("p0", "", "p1", "p0", "p2", "p1"));
+    void an_item_is_published_before_any_message_carries_it() throws IOException {
+        try (Bed bed = Bed.simulated(4, 1)) {
+            List<String> published = new ArrayList<>();
+            List<String> carried = new ArrayList<>();
+            for (Observation each : bed.live().log().since(0, Integer.MAX_VALUE).observations()) {
+                if (each instanceof Observation.Published item) {
+                    published.add(item.item());
+                } else if (each instanceof Observation.Sent sent && sent.kind().equals("PUBLISH")) {
+                    carried.add(sent.item());
+                    assertThat(published).contains(sent.item());
+                }
+            }
+            assertThat(carried).isNotEmpty().containsAll(published);
+        }
     }
 
     @Test
-    void a_job_says_which_item_each_of_its_messages_has_in_it() throws IOException {
-        try (Bed bed = Bed.simulated(4, 1)) {
-            ObservationLog seen = bed.live().log();
-            List<Observation> all = seen.since(0, Integer.MAX_VALUE).observations();
-            List<String> published = all.stream()
-                    .filter(Observation.Published.class::isInstance)
-                    .map(each -> ((Observation.Published) each).item())
-                    .toList();
-            assertThat(all.stream()
-                            .filter(each -> each instanceof Observation.Sent sent
-                                    && sent.kind().equals("PUBLISH"))
-                            .map(each -> seen.itemOf(((Observation.Sent) each).message())
-                                    .orElse("none"))
-                            .distinct())
-                    .isNotEmpty()
-                    .containsExactlyInAnyOrderElementsOf(published);
+    void an_item_in_fragments_has_a_whole_tree() {
+        ObservationLog large = new ObservationLog(100_000);
+        PropagationTrees trees = new PropagationTrees(large);
+        MainJob.Settings settings = new MainJob.Settings(
+                MainJob.Transport.UDP,
+                6,
+                Topology.parse("line"),
+                "0.0.0.0",
+                1,
+                Duration.ofSeconds(15),
+                /* banks= */ false);
+        try (World world = MainJob.simulatedWorld(1);
+                MainJob job = MainJob.of(world, settings, Progress.NONE, large)) {
+            job.start();
+            assertThat(job.publish(0, "x".repeat(5000))).isEqualTo(5);
         }
+        assertThat(trees.spans(trees.traces("", 1).getFirst().id()).orElseThrow())
+                .filteredOn(span -> span.peer() > 0)
+                .hasSize(5)
+                .allMatch(span -> span.name().startsWith("PUBLISH "));
     }
 
     @Test

@@ -265,7 +265,7 @@ final class PeerRecorder implements PeerObserver, SrpObserver {
                 case SrpEvent.Failed(long token, String reason) -> {
                     Publication failed = groupRequests.remove(token);
                     if (failed != null) {
-                        failed.root().end(recording.nowNs(), Texts.line(reason));
+                        failed.span().end(recording.nowNs(), Texts.line(reason));
                     }
                 }
                 default -> {}

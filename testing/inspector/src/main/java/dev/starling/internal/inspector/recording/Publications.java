@@ -14,20 +14,16 @@ import org.jspecify.annotations.Nullable;
 final class Publications {
     private static final int TRACKED_MAX = 5000;
     private static final int EQUAL_MAX = 32;
-    /** The limit for all publications together. */
-    private static final int HOLDERS_MAX = 30_000;
+    private static final int HOPS_MAX = 30_000;
 
-    /** A message, with the span in which it was sent. */
-    record Publication(Span root, int bytes, String text) {}
-
-    private record Holder(long publication, String name) {}
+    /** A message, with the span in which it was sent or passed on. */
+    record Publication(Span span, int bytes, String text) {}
 
     /** The sender does not learn the id of a direct message, so its content identifies it. */
     private record Direct(String from, String to, Kind kind, int contentHash) {}
 
     private final Recording recording;
-    private final Map<Bytes, Publication> byId = BoundedMap.fifo(TRACKED_MAX);
-    private final Map<Holder, Span> holders = BoundedMap.fifo(HOLDERS_MAX);
+    private final Propagations<Bytes, String, Publication> trees = new Propagations<>(TRACKED_MAX, HOPS_MAX);
     private final Map<Direct, Deque<Message>> direct = BoundedMap.fifo(TRACKED_MAX);
 
     Publications(Recording recording) {
@@ -42,51 +38,44 @@ final class Publications {
     }
 
     void published(Publication publication, Bytes id) {
-        Span root = publication.root();
+        Span root = publication.span();
         root.end(recording.nowNs(), "");
-        byId.put(id, publication);
-        holders.put(new Holder(root.id, root.lane.name), root);
+        trees.published(id, root.lane.name, publication);
     }
 
-    /** Records a hop, which starts when the neighbour got the message. Returns null if the message is unknown. */
+    /** Returns the hop that has brought a message to a peer, or null if the message is unknown. */
     @Nullable
-    Span reached(Bytes id, Lane lane, Lane neighbour) {
-        Publication publication = byId.get(id);
-        if (publication == null) {
-            return null;
-        }
-        Span root = publication.root();
-        Span known = holders.get(new Holder(root.id, lane.name));
-        if (known != null) {
-            return known;
-        }
+    Publication reached(Bytes id, Lane lane, Lane neighbour) {
+        return trees.reached(id, lane.name, neighbour.name, (root, before) -> hop(root, before, lane, neighbour));
+    }
+
+    /** Records a hop, which starts when the neighbour got the message. */
+    private Publication hop(Publication root, @Nullable Publication before, Lane lane, Lane neighbour) {
         long nowNs = recording.nowNs();
-        Span before = holders.get(new Holder(root.id, neighbour.name));
-        Span hop = recording.span(root.kind, "relay", lane, neighbour, before == null ? nowNs : before.endNs);
-        hop.parent = before == null ? root.id : before.id;
+        Span hop = recording.span(root.span.kind, "relay", lane, neighbour, before == null ? nowNs : before.span.endNs);
+        hop.parent = (before == null ? root : before).span.id;
         hop.end(nowNs, "");
-        holders.put(new Holder(root.id, lane.name), hop);
-        Message message = message(publication, hop, neighbour, lane);
+        Message message = message(root, hop, neighbour, lane);
         if (before == null) {
             message.oneSided();
         } else {
             message.received(nowNs);
         }
-        return hop;
+        return new Publication(hop, root.bytes, root.text);
     }
 
     /** Records that a message was passed to the subscriptions of a peer. */
     void delivered(Kind kind, Bytes id, Lane lane, Lane neighbour, Bytes content) {
-        Span hop = reached(id, lane, neighbour);
+        Publication hop = reached(id, lane, neighbour);
         if (hop == null) {
             published(receivedOneSided(kind, neighbour, lane, content), id);
-        } else if (hop.role.equals("relay")) {
-            hop.role = "receive";
+        } else if (hop.span.role.equals("relay")) {
+            hop.span.role = "receive";
         }
     }
 
     void sentDirectly(Publication publication, Lane to, Bytes content) {
-        Span span = publication.root();
+        Span span = publication.span();
         span.remote = to;
         Message message = message(publication, span, span.lane, to);
         if (!to.observed) {
@@ -116,9 +105,9 @@ final class Publications {
 
     private Publication receivedOneSided(Kind kind, Lane from, Lane to, Bytes content) {
         Publication publication = begin(kind, "receive", to, content, null);
-        publication.root().remote = from;
-        publication.root().end(recording.nowNs(), "");
-        message(publication, publication.root(), from, to).oneSided();
+        publication.span().remote = from;
+        publication.span().end(recording.nowNs(), "");
+        message(publication, publication.span(), from, to).oneSided();
         return publication;
     }
 

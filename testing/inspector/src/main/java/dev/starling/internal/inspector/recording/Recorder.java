@@ -104,8 +104,8 @@ public final class Recorder {
         snapshot.put("nowNs", closedNs == Entry.OPEN ? recording.nowNs() : closedNs);
         snapshot.add("failure", failure == null ? List.of() : List.of(failure));
         for (History history : recording.histories()) {
-            snapshot.add(history.table, history.entries);
-            snapshot.dropped("older " + history.description, history.dropped);
+            snapshot.add(history.table, history.retained());
+            snapshot.dropped("older " + history.description, history.oldest());
         }
         snapshot.dropped(
                 "writes to streams that were open before their peer was registered", recording.unattributedWrites);

@@ -51,12 +51,15 @@ final class Recording {
     }
 
     Span span(Kind kind, String role, Lane lane, Lane remote, long startNs) {
-        return (kind.background() ? backgroundSpans : spans)
-                .add(new Span(++lastSpan, kind, role, lane, remote, startNs));
+        Span span = new Span(++lastSpan, kind, role, lane, remote, startNs);
+        (kind.background() ? backgroundSpans : spans).add(span);
+        return span;
     }
 
     Message message(Span span, Lane from, Lane to, long sentNs) {
-        return (span.kind.background() ? backgroundMessages : messages).add(new Message(span, from, to, sentNs));
+        Message message = new Message(span, from, to, sentNs);
+        (span.kind.background() ? backgroundMessages : messages).add(message);
+        return message;
     }
 
     Note note(@Nullable Lane lane, String type, String text, @Nullable Span span) {
