@@ -36,7 +36,7 @@ final class AccessTest {
         return ((List<?>) page.evaluate("""
                         async () => {
                           const box = document.getElementById('toast');
-                          (await import('/toast.js')).toast('Starting the run …');
+                          (await import('/parts.js')).toast('Starting the run …');
                           const toast = box.getBoundingClientRect();
                           return [...document.querySelectorAll('header *, nav *, .bar *, #timeline :not(svg *)')].filter(each => {
                             const { left, right, top, bottom } = each.getBoundingClientRect();
@@ -65,7 +65,7 @@ final class AccessTest {
                 for (int[] size : SIZES) {
                     String how = scheme.name().toLowerCase(Locale.ROOT) + " " + size[0];
                     Page page = open(chromium, size, scheme, testbed.page().url());
-                    page.waitForFunction("() => starling.network().nodes.length >= 16");
+                    page.waitForFunction("() => window.starling?.network().nodes.length >= 16");
                     findings.addAll(covered(page, how));
                     for (String view : List.of("network", "spacetime", "traces", "snapshots", "charts")) {
                         page.click("#tab-" + view);
@@ -95,7 +95,7 @@ final class AccessTest {
             Page page = chromium.phone();
             page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));
             page.navigate(testbed.page().url());
-            page.waitForFunction("() => starling.network().nodes.length >= 8");
+            page.waitForFunction("() => window.starling?.network().nodes.length >= 8");
             page.evaluate("""
                     async () => (await import('/store.js')).onChange(() => {
                       globalThis.flown = Math.max(globalThis.flown ?? 0, starling.network().flying); })""");

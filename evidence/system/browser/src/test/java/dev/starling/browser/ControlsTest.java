@@ -22,7 +22,7 @@ final class ControlsTest {
         Page page = chromium.page(1440, 1000, ColorScheme.DARK);
         page.navigate(testbed.page().url());
         int peers = testbed.peers().overview().peers().size();
-        page.waitForFunction("n => starling.network().nodes.filter(number => number >= 0).length === n", peers);
+        page.waitForFunction("n => window.starling?.network().nodes.filter(number => number >= 0).length === n", peers);
         page.click("#more > summary");
         return page;
     }

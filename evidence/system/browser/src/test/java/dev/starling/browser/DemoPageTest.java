@@ -213,7 +213,7 @@ final class DemoPageTest {
         page.click("#caption-buttons button:has-text('" + button + "')");
         page.waitForFunction("""
                 () => {
-                  if (document.getElementById('pause').textContent === 'Pause') {
+                  if (document.getElementById('play').textContent === 'Pause') {
                     document.getElementById('skip').click();
                   }
                   return document.getElementById('caption-buttons').textContent === 'Continue';

@@ -18,7 +18,7 @@ final class HallTest {
     private static Page open(Chromium chromium, Testbed testbed) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
         page.navigate(testbed.page().url());
-        page.waitForFunction("() => starling.network().nodes.length >= 16");
+        page.waitForFunction("() => window.starling?.network().nodes.length >= 16");
         return page;
     }
 
@@ -88,7 +88,7 @@ final class HallTest {
             page.click("#compare");
             page.click("#compare-loss");
             page.waitForURL("**/compare.html");
-            Chromium.sees(page, "#numbers", "14 of 1414 of 14");
+            Chromium.sees(page, "#numbers", "left14 of 14", "right14 of 14");
             assertThat(page.textContent("#left-which")).contains("loss 0 %", "loss 30 %");
             Chromium.screenshot(page, "compare");
             assertThat(chromium.complaints()).isEmpty();
@@ -111,12 +111,10 @@ final class HallTest {
                         startNs + second * 1e9);
             }
             page.waitForURL("**/compare.html");
-            Chromium.sees(page, "#numbers", "15 of 1515 of 15");
+            Chromium.sees(page, "#numbers", "left15 of 15", "right15 of 15");
             Chromium.sees(page, "#left-says", "has reached");
             Chromium.screenshot(page, "compare-ring");
-            String last = page.locator("#numbers tr:has-text('slowest delivery') .n")
-                    .first()
-                    .textContent();
+            String last = page.locator("#numbers td:nth-child(5)").first().textContent();
             assertThat(Double.parseDouble(last.replace(" ms", ""))).isLessThan(2000);
             assertThat(chromium.complaints()).isEmpty();
         }
@@ -133,7 +131,7 @@ final class HallTest {
             page.waitForURL("**/compare.html");
             Chromium.sees(page, "#numbers", "15 of 15");
             assertThat(page.textContent("#left-which")).contains("a flood", "a tree");
-            List<Integer> copies = page.locator("#numbers tr:has-text('copies sent') .n").allTextContents().stream()
+            List<Integer> copies = page.locator("#numbers td:nth-child(7)").allTextContents().stream()
                     .map(Integer::valueOf)
                     .toList();
             assertThat(copies.getFirst()).isGreaterThan(copies.getLast());

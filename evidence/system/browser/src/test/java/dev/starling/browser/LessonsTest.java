@@ -19,7 +19,7 @@ final class LessonsTest {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
         page.setDefaultTimeout(60_000);
         page.navigate(testbed.page().url());
-        page.waitForFunction("() => starling.network().nodes.length >= 4");
+        page.waitForFunction("() => window.starling?.network().nodes.length >= 4");
         page.click("#learn");
         page.click("[data-scenario='" + lesson + "']");
         page.waitForSelector("#caption-title:has-text('1 of')");
@@ -75,7 +75,7 @@ final class LessonsTest {
             goOn(page);
             assertThat(act(page, "Publish from peer 0 again")).contains("twenty hops");
             assertThat(page.textContent("#spread-text")).contains("39 of 39", "over up to 20 hops");
-            Chromium.sees(page, "#legend", "hop 1, 8, 15: 6", "hop 7, 14: 4");
+            Chromium.sees(page, "#legend", "hops 1–3: 6", "hops 19–20: 3");
             heldAtTheEnd(page, 3);
             page.waitForCondition(() -> testbed.peers().overview().clock().speed() == 1);
             assertThat(chromium.complaints()).isEmpty();
@@ -144,9 +144,9 @@ final class LessonsTest {
             alone.navigate(file.toUri().toString());
             Chromium.sees(alone, "#connection", "a saved run");
             alone.waitForFunction("() => starling.network().nodes.length >= 20");
-            assertThat(alone.isVisible("#caption"))
-                    .as("a lesson in a saved run")
-                    .isFalse();
+            Chromium.sees(alone, "#caption-text", "It compares its cache");
+            alone.locator("#tl-marks path").first().dispatchEvent("click");
+            Chromium.sees(alone, "#caption-text", "Peers exchange UDP datagrams");
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -226,7 +226,7 @@ final class LessonsTest {
             for (String lesson : List.of("lesson-snapshot", "lesson-server", "lesson-nat")) {
                 page.click("#learn");
                 page.click("[data-scenario='" + lesson + "']");
-                page.click("#caption .back");
+                page.click("#caption .leave");
                 firstScreenIsShown(page);
             }
 
@@ -234,7 +234,7 @@ final class LessonsTest {
             page.click("[data-scenario='lesson-snapshot']");
             page.click("#caption-end");
             page.click("#learn");
-            page.click("#dialog-lessons .back");
+            page.click("#dialog-lessons .leave");
             firstScreenIsShown(page);
             assertThat(chromium.errors()).isEmpty();
         }

@@ -52,7 +52,7 @@ final class LooksTest {
             Chromium chromium, Testbed testbed, String name, int width, int height, ColorScheme scheme) {
         Page page = chromium.page(width, height, scheme);
         page.navigate(testbed.page().url());
-        page.waitForFunction("() => starling.network().nodes.length >= 40");
+        page.waitForFunction("() => window.starling?.network().nodes.length >= 40");
         page.waitForTimeout(2500);
         testbed.live().submit("publish 3 the flock moves as one").join();
         for (String view : VIEWS) {

@@ -2,6 +2,7 @@ package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.testbed.overlay.OverlayKind;
@@ -54,6 +55,7 @@ final class OverlayTest {
     }
 
     private static void type(Page page, String line, String answer) {
+        page.evaluate("() => { document.getElementById('command-line').open = true; }");
         page.fill("#line", line);
         page.press("#line", "Enter");
         Chromium.sees(page, "#toast", answer);
@@ -88,7 +90,7 @@ final class OverlayTest {
                 type(page, "kill server", "killed the server");
                 type(page, "overlay plumtree", "peers restart with");
                 visit(page, "peers restart with");
-                Chromium.sees(page, "#now", ": received by 0.");
+                Chromium.sees(page, "#now", ": received by 0 of 15 so far.");
                 page.click("#hall");
                 Chromium.download(page, "#save-page", file);
                 page.click("#dialog-hall [data-close]");
@@ -97,7 +99,7 @@ final class OverlayTest {
                 Page phone = chromium.phone();
                 phone.navigate(running.page().url() + "&time=" + halfway.getFirst());
                 phone.waitForSelector("body.past");
-                Chromium.sees(phone, "#now", ": received by " + halfway.getLast() + ".");
+                Chromium.sees(phone, "#now", ": received by " + halfway.getLast() + " of 15 so far.");
                 Chromium.screenshot(phone, "overlay-past-narrow");
                 Chromium.scrollsUnderAFinger(phone, "#ring");
                 phone.context().close();
@@ -116,7 +118,7 @@ final class OverlayTest {
             Page alone = chromium.page(1440, 900, ColorScheme.LIGHT);
             alone.navigate(file.toUri().toString());
             Chromium.sees(alone, "#connection", "a saved run");
-            Chromium.sees(alone, "#now", ": received by 15.");
+            Chromium.sees(alone, "#now", ": received by 15 of 15.");
             visit(alone, "round 1");
             Chromium.sees(alone, "#legend", "logged in at the server");
             Chromium.sees(alone, "#now", "0 of 10 found so far");
@@ -134,9 +136,21 @@ final class OverlayTest {
         }
     }
 
+    private static void everyLookupHasTheSameResponsesInItsTableAndItsChart(Page page) {
+        int late = 0;
+        for (Locator lookup : page.locator("#walks button").all()) {
+            lookup.click();
+            int responses = page.locator("#steps tbody tr:not(:has-text('no response'))")
+                    .count();
+            assertThat(page.textContent("#way-alt")).startsWith(responses + " response");
+            late += page.locator("#steps tbody tr:has-text('after the end')").count();
+        }
+        assertThat(late).as("responses after the end of a lookup").isPositive();
+    }
+
     private static void pausedLookupShowsBucketsAndReferrals(Page page) {
-        page.click("#pause");
-        Chromium.sees(page, "#pause", "Resume");
+        page.click("#hold");
+        page.waitForSelector("#hold[aria-pressed=true]");
         String lookup = page.textContent("#now");
         String requester = lookup.split(" ", -1)[1];
         Chromium.sees(page, "#routing", "Routing table of peer " + requester, "Bucket", "Contacts");
@@ -145,6 +159,8 @@ final class OverlayTest {
         assertThat(page.locator("#steps td:nth-child(3):text-matches('^peer')").count())
                 .as("requests that follow a referral")
                 .isPositive();
+        everyLookupHasTheSameResponsesInItsTableAndItsChart(page);
+        lookup = page.textContent("#now");
         page.waitForResponse(response -> response.url().contains("/api/rounds"), () -> {});
         assertThat(page.textContent("#now")).as("after a further round").isEqualTo(lookup);
         page.click("details.table summary");
@@ -162,7 +178,7 @@ final class OverlayTest {
             page.waitForFunction("() => document.querySelectorAll('#tl-marks path').length > 1");
             visit(page, "round 2");
             Chromium.sees(page, "#walks", "in progress", "found, 0 queried");
-            page.click("#pause");
+            page.click("#hold");
             Chromium.sees(page, "#tl-time", "now");
             pausedLookupShowsBucketsAndReferrals(page);
             page.click("[data-line='partition 50%']");
@@ -170,11 +186,8 @@ final class OverlayTest {
             Chromium.sees(page, "#run", "partition");
             page.click("[data-line='heal']");
             Chromium.sees(page, "#toast", "the partition has healed");
-            page.fill("#line", "kill 77");
-            page.press("#line", "Enter");
-            Chromium.sees(page, "#toast", "there is no peer 77");
-            page.fill("#line", "hostile 5");
-            page.press("#line", "Enter");
+            type(page, "kill 77", "there is no peer 77");
+            type(page, "hostile 5", "5");
             Chromium.sees(page, "#run", "5 hostile");
             Chromium.screenshot(page, "overlay-hostile");
             page.click("[data-line='kill 30%']");

@@ -37,7 +37,7 @@ final class PageInBrowserAttackTest {
               attempt('beacon', async () => { navigator.sendBeacon(url + '/api/control', new Blob([body], { type: 'text/plain' })); return 'sent'; }),
               attempt('events', () => new Promise((yes, no) => { const s = new EventSource(url + '/api/events'); s.onopen = () => yes('through'); s.onerror = no; })),
               attempt('socket', () => new Promise((yes, no) => { const s = new WebSocket(url.replace('http', 'ws') + '/api/events'); s.onopen = () => yes('through'); s.onerror = no; })),
-              attempt('script', () => new Promise((yes, no) => { const s = document.createElement('script'); s.src = url + '/app.js'; s.onload = () => yes('through'); s.onerror = no; document.body.append(s); })),
+              attempt('script', () => new Promise((yes, no) => { const s = document.createElement('script'); s.src = url + '/shell.js'; s.onload = () => yes('through'); s.onerror = no; document.body.append(s); })),
             ]).then(() => { results.done = true; });
             </script>
             """;
@@ -67,7 +67,7 @@ final class PageInBrowserAttackTest {
                 Page browser = chromium.page(800, 600, ColorScheme.DARK);
                 // Its user has our page open, too, so whatever a browser would add by itself is there to be added.
                 browser.navigate(testbed.page().url());
-                browser.waitForFunction("() => starling.network().nodes.length > 3");
+                browser.waitForFunction("() => window.starling?.network().nodes.length > 3");
                 browser.navigate("http://localhost:" + stranger.getAddress().getPort() + "/");
                 browser.waitForFunction("() => results.done");
                 for (String name : List.of("json", "token", "read", "page", "events", "socket", "script")) {
@@ -116,7 +116,7 @@ final class PageInBrowserAttackTest {
                 Testbed testbed = Testbed.simulated(4, "ring", 1)) {
             Page page = chromium.page(1440, 900, ColorScheme.DARK);
             page.navigate(testbed.page().url());
-            page.waitForFunction("() => starling.network().nodes.length > 3");
+            page.waitForFunction("() => window.starling?.network().nodes.length > 3");
             payloads.forEach(
                     payload -> testbed.live().submit("publish 0 " + payload).join());
             for (String view : List.of("traces", "spacetime", "charts", "network")) {
@@ -149,7 +149,7 @@ final class PageInBrowserAttackTest {
                 Testbed testbed = Testbed.simulated(4, "ring", 1)) {
             Page page = chromium.page(800, 600, ColorScheme.DARK);
             page.navigate(testbed.page().url());
-            page.waitForFunction("() => starling.network().nodes.length > 3");
+            page.waitForFunction("() => window.starling?.network().nodes.length > 3");
             page.evaluate(
                     "() => { window.hit = 0; const div = document.createElement('div');"
                             + " div.innerHTML = '<img src=x onerror=\"window.hit++\"><a onclick=\"window.hit++\">x</a>'; document.body.append(div);"

@@ -22,7 +22,7 @@ final class PageStateTest {
             Chromium.sees(page, "#connection", "live");
             assertThat(page.inputValue("#colour")).isEqualTo("role");
             page.evaluate("() => { window.confirm = () => false; }");
-            assertThat(page.evaluate("async () => (await import('/api.js')).replaceRun('/api/again', { seed: '2' })"))
+            assertThat(page.evaluate("async () => (await import('/run.js')).replaceRun('/api/again', { seed: '2' })"))
                     .isEqualTo(false);
         }
     }

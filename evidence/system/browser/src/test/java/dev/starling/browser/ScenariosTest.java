@@ -89,9 +89,10 @@ final class ScenariosTest {
                     """);
             page.waitForSelector("#ring");
             assertThat(loads).hasValue(1);
-            Chromium.sees(page, "#caption-checks", "✓ the expected peers are running", "✗ kill 77: refused");
+            Chromium.sees(page, "#caption-checks", "✓ the expected peers are running", "✗ step 1, kill 77: there is no peer");
             page.click("#keep");
             page.click("#compare");
+            page.click("#comparisons a");
             Chromium.sees(page, "#numbers", "5 of 5");
             assertThat(chromium.complaints()).isEmpty();
         }

@@ -22,7 +22,7 @@ final class TimeLineTest {
     private static Page open(Chromium chromium, Testbed testbed, String more) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
         page.navigate(testbed.page().url() + more);
-        page.waitForFunction("() => starling.store.peers.size > 3");
+        page.waitForFunction("() => window.starling?.store.peers.size > 3");
         return page;
     }
 

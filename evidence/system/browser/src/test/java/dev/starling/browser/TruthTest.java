@@ -24,6 +24,11 @@ final class TruthTest {
               return `${each.dataset.command ?? each.id} ${Math.round(x)} ${Math.round(y + document.getElementById('side').scrollTop)}`;
             })""";
 
+    /** The lines that the chart of the coverage has drawn below its bars. */
+    private static final String CHART_LABELS = """
+            echarts.getInstanceByDom(document.getElementById('ch-coverage')).getZr().storage.getDisplayList(true)
+              .map(part => part.style.text).filter(text => /^(\\d+ |\\()/.test(text))""";
+
     @Test
     void a_recording_is_replayed_exactly_with_its_links_and_then_the_testbed_ends(@TempDir Path folder)
             throws IOException {
@@ -124,6 +129,61 @@ final class TruthTest {
             assertThat(later).containsAllEntriesOf(colours).containsKeys("lost", "PING", "PONG", "PUBLISH");
             assertThat(later.values()).as("red is for what is lost").doesNotHaveDuplicates();
             assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    private static void keep(Page page, String text) {
+        page.click("#tab-traces");
+        page.click("#tr-list button:has-text('" + text + "')");
+        page.click("#tab-network");
+        page.click("#spread-keep");
+        Chromium.sees(page, "#toast", "Saved.");
+    }
+
+    @Test
+    void a_compared_message_has_the_conditions_of_its_publication_and_says_if_it_is_partial() {
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = Terminal.start(
+                        List.of("testbed", "--simulated", "--peers", "8", "--topology", "full", "--port", "0"))) {
+            String url = terminal.page();
+            terminal.type("latency 20ms 40ms", "one-way latency");
+            terminal.type("publish 0 clean", "received by 7 of 7");
+            terminal.type("loss 5%", "loss 5");
+            terminal.type("partition 0-3 | 4-7", "partitioned");
+            terminal.type("speed 20", "virtual seconds");
+            terminal.type("publish 0 halved", "received by 3 of 7");
+            terminal.type("speed 1", "virtual seconds");
+            terminal.type("add", "peer 8");
+            Page page = chromium.page(1280, 720, ColorScheme.LIGHT);
+            page.navigate(url);
+            keep(page, "clean");
+            keep(page, "halved");
+
+            page.click("#tab-charts");
+            Scripts.awaitValue(page, CHART_LABELS, List.of("1 hello from pee…", "2 clean", "3 halved", "(3 of 7)"));
+            page.click("#compare");
+            page.click("#comparisons a");
+            Chromium.sees(page, "#left-title", "8 peers, full, tcp, simulated, loss 0 %, latency 20–40 ms: clean");
+            Chromium.sees(page, "#right-title", "8 peers", "loss 5 %, latency 20–40 ms, partition 0-3 | 4-7: halved");
+            Chromium.sees(page, "#numbers", "left7 of 7", "right3 of 7 (partial");
+            assertThat(page.locator("#numbers tr").last().boundingBox().y).isLessThan(700);
+            Chromium.screenshot(page, "compare-partial");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_message_that_is_saved_during_its_slow_motion_is_saved_whole() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(20, "ring", 2)) {
+            Page page = ViewsTest.open(chromium, testbed);
+            page.click("aside [data-command=publish]");
+            Chromium.sees(page, "#spread-text", "hello flock");
+            page.click("#spread-keep");
+            Chromium.sees(page, "#toast", "Saved.");
+            page.click("#compare");
+            page.click("#comparisons a");
+            Chromium.sees(page, "#numbers", "right19 of 19");
         }
     }
 

@@ -24,7 +24,7 @@ final class ViewsTest {
     static Page open(Chromium chromium, Testbed testbed) {
         Page page = chromium.page(1440, 900, ColorScheme.DARK);
         page.navigate(testbed.page().url());
-        page.waitForFunction("() => starling.network().nodes.length > 3");
+        page.waitForFunction("() => window.starling?.network().nodes.length > 3");
         return page;
     }
 

@@ -37,7 +37,7 @@ async () => {
       ['neighbours', all('#peer .neighbours button').map(button => button.textContent).join(' ')],
       ...all('#log li').map(entry => [`answer to ${entry.querySelector('code').textContent}`, entry.lastChild.textContent.replace(/, by now .*/, '')]),
       ['spread', text('#spread-text')], ['seeds', /bootstrap node: (\d+)/.exec(text('#legend'))?.[1] ?? 0],
-      ...all('#legend span').map(entry => /^hop (\d+).*: (\d+)$/.exec(entry.textContent)).filter(Boolean).map(([, first, count]) => [`colour ${(first - 1) % 7}`, count]),
+      ...all('#legend span').map(entry => /^hops? (\d+).*: (\d+)$/.exec(entry.textContent)).filter(Boolean).map(([, first, count]) => [`from hop ${first}`, count]),
     ],
     traces: () => [
       ['trace', text('#tr-list [aria-pressed=true] small')],
@@ -49,7 +49,7 @@ async () => {
       ...named('channel', rows(all('#sn-detail table').at(-1)).map(([from, to, ...rest]) => [`${from} to ${to}`, ...rest])),
     ],
     charts: () => [
-      ...named('item', rows(all('#ch-table table')[0])),
+      ...named('item', rows(all('#ch-table table')[0]).map(row => row.slice(0, -1))),
       ['bars', [...starling.charts().delay ?? [], ...starling.charts().coverage ?? []].map(series => series.data.map(bar => bar?.value ?? bar).join(' ')).join(', ')],
     ],
     totals: () => [
@@ -72,7 +72,7 @@ async () => {
         ...asked.filter(row => row.length === 4).map(([, command, , answer]) => [`answer to ${command}`, answer]),
         ['seeds', run.transport === 'udp' ? 2 : 0],
         ['spread', `“${words}” has reached ${delivered} of ${of} after ${ms(max)}, over up to ${Math.max(...hops)} hops`],
-        ...[...Map.groupBy(hops.filter(Boolean), hop => (hop - 1) % 7)].map(([colour, some]) => [`colour ${colour}`, some.length]),
+        ...[...Map.groupBy(hops.filter(Boolean), hop => hop - (hop - 1) % Math.ceil(Math.max(...hops) / 7))].map(([first, some]) => [`from hop ${first}`, some.length]),
       ];
     },
     async traces({ items }) {

@@ -79,11 +79,13 @@ final class TreeDemo implements Demo {
         List<Frame> frames = new ArrayList<>();
         List<Position> before = bridges.positions();
         int changedMs = elapsedMs();
+        int lastParentMs = 0;
         while (elapsedMs() - changedMs < STABLE_MS) {
             bridges.network().advance(HopNetwork.HOP_MS);
             List<Position> now = bridges.positions();
             if (!now.equals(before)) {
                 frames.add(frame(describeChanges(before, now)));
+                lastParentMs = parents(now).equals(parents(before)) ? lastParentMs : elapsedMs();
                 before = now;
                 changedMs = elapsedMs();
             }
@@ -100,9 +102,15 @@ final class TreeDemo implements Demo {
                 treeLinks,
                 "firstChangeSeconds",
                 frames.isEmpty() ? 0 : Math.round(frames.getFirst().timeMs() / 1000),
+                "lastParentSeconds",
+                Math.round(lastParentMs / 1000.0),
                 "lastChangeSeconds",
                 frames.isEmpty() ? 0 : Math.round(frames.getLast().timeMs() / 1000));
         return new Outcome(text, fields, frames.isEmpty() ? List.of(frame(text)) : frames);
+    }
+
+    private static List<Integer> parents(List<Position> positions) {
+        return positions.stream().map(Position::parent).toList();
     }
 
     /** Returns a sentence for each kind of change, with the peers that it concerns. */

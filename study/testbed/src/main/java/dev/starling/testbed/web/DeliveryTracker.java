@@ -32,6 +32,9 @@ final class DeliveryTracker {
         /** The highest peer number at the time of publication. Later peers get higher numbers. */
         final int last;
 
+        /** The number of running peers at the time of publication. */
+        final int peers;
+
         int of;
         int later;
         boolean changed = true;
@@ -42,6 +45,7 @@ final class DeliveryTracker {
             text = published.text();
             publishedNs = published.timeNs();
             last = present.length() - 1;
+            peers = present.cardinality();
             waiting = (BitSet) present.clone();
             if (from >= 0) {
                 waiting.clear(from);

@@ -11,6 +11,7 @@ import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.run.Run;
 import dev.starling.testbed.run.Setup;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +50,8 @@ final class FeedJson {
                 json.writeStringProperty("transport", setup.protocol().label());
                 json.writeStringProperty("command", run.scenario().commandLine());
                 json.writeBooleanProperty("replayable", true);
+                Setup.Links first = setup.links();
+                lossAndLatency(json, first.loss(), first.latencyMin(), first.latencyMax());
                 json.writeStringProperty("scenario", run.scenario().name());
                 json.writeStringProperty("whyNoSnapshot", job.whyNoSnapshot().orElse(""));
             });
@@ -130,10 +133,14 @@ final class FeedJson {
         Conditions conditions = now.conditions();
         object(json, "conditions", () -> {
             json.writeStringProperty("topology", conditions.topology());
-            json.writeNumberProperty("loss", conditions.loss());
-            json.writeNumberProperty("latencyMinMs", conditions.latencyMin().toNanos() / 1e6);
-            json.writeNumberProperty("latencyMaxMs", conditions.latencyMax().toNanos() / 1e6);
+            lossAndLatency(json, conditions.loss(), conditions.latencyMin(), conditions.latencyMax());
         });
+    }
+
+    private static void lossAndLatency(JsonGenerator json, double loss, Duration latencyMin, Duration latencyMax) {
+        json.writeNumberProperty("loss", loss);
+        json.writeNumberProperty("latencyMinMs", latencyMin.toNanos() / 1e6);
+        json.writeNumberProperty("latencyMaxMs", latencyMax.toNanos() / 1e6);
     }
 
     private static void state(JsonGenerator json, Overview now, MainJob job) {
@@ -258,6 +265,7 @@ final class FeedJson {
                 item.delays.quantileMs(0.95),
                 item.delays.quantileMs(1),
                 item.later,
-                item.last);
+                item.last,
+                item.peers);
     }
 }

@@ -49,7 +49,7 @@ event:
       a wrong cut?
     see: >-
       These channels are streams over TCP, so no payment overtakes a marker. Over UDP, one can. Each payment must then say whether its
-      sender has already recorded (Lai and Yang, "On Distributed Snapshots", 1987). To see that algorithm, go back to the testbed, choose
+      sender has already recorded (Lai and Yang, "On Distributed Snapshots", 1987). To see that algorithm, leave the lesson, choose
       the protocol SRP and take a snapshot.
 lasts: 12s
 checks: {causality: true, parts: 1}

@@ -36,8 +36,9 @@ event:
     say: >-
       The root sends a hello down the tree every 2 s, and a hello is valid for up to 20 s. How long will the repair take?
     see: >-
-      It takes {lastChangeSeconds} s. The first hellos expire after {firstChangeSeconds} s, and the peers choose new parents. A link that
-      was blocked then waits its 30 s. Afterwards, a message reaches all {reached} receivers again.
+      It takes {lastChangeSeconds} s. The first hellos expire after {firstChangeSeconds} s, and the last peer has chosen its new
+      parent after {lastParentSeconds} s. A link that was blocked then waits its 30 s. Afterwards, a message reaches all {reached} receivers
+      again.
   - do: crash 0; settle; broadcast 2
     press: Crash the root
     expect: {root: peer 2, treeLinks: 8, reached: 8}

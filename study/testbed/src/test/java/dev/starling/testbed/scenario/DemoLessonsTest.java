@@ -154,6 +154,9 @@ class DemoLessonsTest {
         long noticed = number(steps.get(3), "firstChangeSeconds");
         assertThat(noticed).as("the max age of 20 s, less a hello's age").isBetween(14L, 20L);
         assertThat(number(steps.get(3), "lastChangeSeconds")).isBetween(noticed + 30, 50L);
+        assertThat(number(steps.get(3), "lastChangeSeconds"))
+                .as("the explanation accounts for every second")
+                .isEqualTo(number(steps.get(3), "lastParentSeconds") + 30);
 
         long rapidlyNoticed = number(steps.get(5), "firstChangeSeconds");
         assertThat(rapidlyNoticed).as("three hellos").isBetween(4L, 6L);

@@ -1,5 +1,5 @@
 // The client of the testbed's API. It uses only fetch, so that the token is sent only in a header.
-import { browserStorage, tabStorage } from './storage.js';
+import { browserStorage } from './storage.js';
 import { element } from './tables.js';
 
 const KEY = 'starling-token';
@@ -13,12 +13,12 @@ export const sharedRun = fragment.get('replay');
 /** The view state from a shared URL. */
 export const looked = { view: fragment.get('view'), peer: fragment.get('peer'), trace: fragment.get('trace'), time: fragment.get('time') };
 if (location.hash) {
-  history.replaceState(null, '', location.pathname); // Remove the token and the run from the address bar.
+  history.replaceState(history.state, '', location.pathname); // Remove the token and the run from the address bar.
 }
 
-// A pasted URL that differs only in its fragment does not reload the page, so reload explicitly.
+// A pasted URL that differs only in its fragment does not reload the page, so reload explicitly. The entries of a lesson have a state.
 addEventListener('hashchange', event => {
-  if (new URL(event.newURL).hash.includes('=')) {
+  if (!history.state && new URL(event.newURL).hash.includes('=')) {
     history.replaceState(null, '', event.newURL);
     location.reload();
   }
@@ -28,7 +28,7 @@ addEventListener('hashchange', event => {
 export function look(part) {
   Object.assign(looked, part);
   const words = Object.entries(looked).filter(([, value]) => value !== null && value !== '').map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
-  history.replaceState(null, '', location.pathname + (words.length ? '#' + words.join('&') : ''));
+  history.replaceState(history.state, '', location.pathname + (words.length ? '#' + words.join('&') : ''));
 }
 
 /** The recorded API responses, if this page is a run saved as one file. */
@@ -58,7 +58,7 @@ function explainRefusal(hasData) {
 }
 
 /** An error response of the testbed, with its message. */
-export class Refused extends Error {
+class Refused extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
@@ -66,7 +66,7 @@ export class Refused extends Error {
 }
 
 /** Calls fetch, with a readable error if the server does not respond. */
-export const ask = (path, options) => fetch(path, options).catch(() => {
+const ask = (path, options) => fetch(path, options).catch(() => {
   throw new Error('Starling does not respond. It may have ended.');
 });
 
@@ -107,31 +107,17 @@ export async function post(path, body) {
   }));
 }
 
-const CHANGED_KEY = 'starling-changed';
-
-/** Records that the user has changed the current run by a command that no lesson prescribes. */
-export const markChanged = () => tabStorage.setItem(CHANGED_KEY, browserStorage.getItem(KEY));
-
-/** Starts another run in place of the current one. Returns false if the user prefers to keep a run that they have changed. */
-export async function replaceRun(path, body) {
-  const changed = !isSaved && tabStorage.getItem(CHANGED_KEY) === browserStorage.getItem(KEY);
-  if (changed && !confirm('End the current run? Its peers, its history and your changes are discarded. To keep a copy, cancel and save it under Present.')) {
-    return false;
+/** Returns the text of one of the page's own files. */
+export async function file(path) {
+  const response = isSaved ? new Response(saved.files[path]) : await ask(path);
+  if (!response.ok) {
+    throw new Error(`${path} is no longer available`);
   }
-  await post(path, body);
-  tabStorage.setItem(CHANGED_KEY, '');
-  return true;
+  return response.text();
 }
 
-let reloading = false;
-
-/** Reloads the page, only once: another reload would cancel the one in progress, and a slow load would never finish. */
-export function reloadOnce() {
-  if (!reloading) {
-    reloading = true;
-    location.reload();
-  }
-}
+/** Returns the URL of one of the page's own scripts or style sheets. */
+export const fileUrl = path => isSaved ? URL.createObjectURL(new Blob([saved.files[path]], { type: path.endsWith('.css') ? 'text/css' : 'text/javascript' })) : path;
 
 /**
  * Reads events until onEvent returns true. onState receives 'on', 'over', 'off', 'refused', 'silent' while an open stream
@@ -139,7 +125,7 @@ export function reloadOnce() {
  */
 export async function follow(onEvent, onState) {
   if (isSaved) {
-    onEvent(saved.overview);
+    onEvent(saved.event);
     onState('saved');
     return;
   }

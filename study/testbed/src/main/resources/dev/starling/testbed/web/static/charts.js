@@ -1,14 +1,15 @@
 // Live charts. Tooltips are drawn on the canvas, so that a peer's text never becomes HTML.
 import { store, live, onChange, millis } from './store.js';
+import { conditionsOf } from './conditions.js';
 import { colour, kindColour } from './colours.js';
 import { table, whileOpen } from './tables.js';
 import { choose } from './spread.js';
 import { events, read } from './log.js';
-import { inHall } from './full-screen.js';
+import { $, inHall } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const STEP_NS = 2.5e8;
 const POINTS_MAX = 240;
+const BARS_MAX = 24;
 /** The labels of the reasons for a loss, by their names in the API. */
 const LOSSES = {
   'lost on the way': 'packet loss', 'a full queue': 'queue overflow', 'stopped by a NAT': 'dropped by a NAT', 'nobody there any more': 'destination unreachable',
@@ -34,7 +35,7 @@ function begin() {
     charts[name].on('legendscroll', ({ scrollDataIndex }) => { legends[name].scrollDataIndex = scrollDataIndex; });
   }
   for (const name of ['delay', 'coverage']) {
-    charts[name].on('click', bar => choose(items()[bar.dataIndex].id));
+    charts[name].on('click', bar => choose(charted()[bar.dataIndex].id));
   }
 }
 
@@ -50,7 +51,7 @@ function frame(name, more) {
   const label = { color: colour('dim'), fontSize: large(11) };
   return {
     animation: false, textStyle: { fontFamily: 'system-ui, sans-serif' }, tooltip: tooltip(),
-    grid: { left: large(52), right: large(26), top: large(34), bottom: large(34) },
+    grid: { left: large(52), right: large(26), top: large(34), bottom: large(more.bottom ?? 34) },
     legend: { textStyle: { color: colour('dim'), fontSize: large(11) }, top: 4, itemWidth: 14, itemHeight: 8, type: 'scroll', ...legends[name] },
     xAxis: { axisLine: line, axisLabel: label, ...more.xAxis },
     yAxis: { axisLabel: label, splitLine: line, nameTextStyle: label, ...more.yAxis },
@@ -58,8 +59,19 @@ function frame(name, more) {
   };
 }
 
-const short = item => item.text.length > 14 ? item.text.slice(0, 13) + '…' : item.text;
-const items = () => [...store.items.values()].sort((a, b) => a.publishedNs - b.publishedNs).slice(-24);
+const items = () => [...store.items.values()].sort((a, b) => a.publishedNs - b.publishedNs);
+const charted = () => items().slice(-BARS_MAX);
+
+/** Returns the axis of the messages. Every bar has a label, which says so if the message has not reached all peers. Narrow bars get slanted labels. */
+function messageAxis(all) {
+  const room = ($('ch-delay').clientWidth - large(78)) / Math.max(1, all.length) / large(1);
+  const slants = room < 70;
+  const letters = slants ? 12 : Math.floor(room / 6.5) - 3;
+  const skipped = store.items.size - all.length;
+  const data = all.map(({ text, delivered, of }, index) => `${skipped + index + 1} ${text.length > letters ? text.slice(0, letters - 1) + '…' : text}${delivered < of ? `${slants ? ' ' : '\n'}(${delivered} of ${of})` : ''}`);
+  const bottom = slants ? 14 + 5.6 * d3.max(data, name => name.length) : 40;
+  return { bottom, xAxis: { type: 'category', data, axisLabel: { color: colour('dim'), fontSize: large(11), lineHeight: large(14), interval: 0, rotate: slants ? 60 : 0 } } };
+}
 
 /** Reads the message rates by kind before the first sample, as far back as the log reaches. */
 async function readEarlier() {
@@ -109,15 +121,15 @@ function draw() {
     begin();
   }
   last = performance.now();
-  const all = items();
-  const names = all.map((item, index) => `${index + 1} ${short(item)}`);
+  const all = charted();
+  document.querySelectorAll('.latest').forEach(note => { note.textContent = all.length < store.items.size ? ` (the latest ${all.length})` : ''; });
   const bars = (name, key, shade) => ({ name, type: 'bar', barMaxWidth: 60, data: all.map(item => marked(item, item[key])), itemStyle: { color: colour(shade) } });
   charts.delay.setOption(frame('delay', {
-    xAxis: { type: 'category', data: names }, yAxis: { type: 'value', name: 'ms' },
+    ...messageAxis(all), yAxis: { type: 'value', name: 'ms' },
     series: [bars('median', 'p50', 'accent'), bars('95th percentile', 'p95', 'warm'), bars('slowest', 'max', 'violet')],
   }), true);
   charts.coverage.setOption(frame('coverage', {
-    xAxis: { type: 'category', data: names }, yAxis: { type: 'value', min: 0, max: 100, name: '%' },
+    ...messageAxis(all), yAxis: { type: 'value', min: 0, max: 100, name: '%' },
     series: [{ name: 'received by', type: 'bar', barMaxWidth: 60, itemStyle: { color: colour('good') },
       data: all.map(item => marked(item, item.of ? Math.round(1000 * item.delivered / item.of) / 10 : 0)) }],
   }), true);
@@ -153,7 +165,7 @@ function drawTraffic() {
 const fillTable = whileOpen($('ch-table'), () => [
   table('Published messages', [
     ['text', item => item.text], ['from', item => item.from, true], ['received by', item => `${item.delivered} of ${item.of}`, true], ['also received by later peers', item => item.later, true],
-    ['median', item => millis(item.p50), true], ['95th percentile', item => millis(item.p95), true], ['slowest', item => millis(item.max), true]], items()),
+    ['median', item => millis(item.p50), true], ['95th percentile', item => millis(item.p95), true], ['slowest', item => millis(item.max), true], ['conditions at its publication', conditionsOf]], items()),
   table('Traffic by type', [
     ['type', row => row.kind], ['sent', row => row.sent, true], ['received', row => row.received, true],
     ['lost', row => row.lost, true], ['bytes', row => row.bytes, true]], store.traffic),
@@ -172,16 +184,17 @@ export function visible(now) {
 }
 
 /** Exports each chart as a canvas or as SVG text. */
-export const pictures = (asText, ground) => Object.entries(charts).map(([name, chart]) => {
-  if (!asText) {
-    return [name, chart.getRenderedCanvas({ pixelRatio: 2, backgroundColor: ground })];
-  }
+export const pictures = () => Object.entries(charts).map(([name, chart]) => ({
+  name, render: (asText, ground) => asText ? asSvg(chart, ground) : chart.getRenderedCanvas({ pixelRatio: 2, backgroundColor: ground }),
+}));
+
+function asSvg(chart, ground) {
   const other = echarts.init(null, null, { renderer: 'svg', ssr: true, width: chart.getWidth(), height: chart.getHeight() });
   other.setOption({ ...chart.getOption(), backgroundColor: ground, animation: false });
   const text = other.renderToSVGString();
   other.dispose();
-  return [name, text];
-});
+  return text;
+}
 
 /** Returns the drawn data, for tests. */
 export function drawn() {

@@ -1,38 +1,54 @@
 // Saves messages for comparison, and runs the predefined comparisons.
 import { store, live } from './store.js';
-import { send } from './controls.js';
-import { toast } from './toast.js';
-import { hops, choose, isFor } from './spread.js';
-import { keep, ofOverlay } from './kept.js';
+import { conditionsAt, conditionsOf } from './conditions.js';
 import { get, post } from './api.js';
+import { keep, ofOverlay } from './kept.js';
+import { $, onClick, toast, until, wait } from './parts.js';
+import { prepare, known, pictureAt } from './past.js';
+import { send, hasEnded } from './run.js';
+import { QUIET_MS, hopsIn, thereAt } from './spread.js';
+import { returnToNow } from './timeline.js';
 
-const $ = id => document.getElementById(id);
 const SETTLES_NS = 60e9;
 const LAST_COPIES_MS = 600; // The time allowed for the copies that are sent after the last delivery.
 
-/** Saves the selected message with the current network. */
-async function keepChosen(title) {
-  const item = live.items.get(store.message);
-  if (!item) {
-    toast('Publish or select a message first.', false);
-    return false;
+/** Waits until a message has reached all peers, or no further one for a while. */
+async function finished(id) {
+  for (let had = -1, item = live.items.get(id); item && item.delivered < item.of && item.delivered > had; item = live.items.get(id)) {
+    had = item.delivered;
+    await until(() => live.items.get(id)?.delivered !== had, QUIET_MS);
   }
-  const way = hops().filter(hop => hop.to < 0 || isFor(hop.to));
-  const trace = await get('/api/trace/' + encodeURIComponent(item.id)).catch(() => null);
-  const messages = Number(trace?.spans[0].attributes['copies sent']) || null;
-  const lost = messages && Number(trace.spans[0].attributes['copies lost']);
-  const { topology, transport, world } = live.run;
-  const loss = Math.round(live.conditions.loss * 1000) / 10;
-  keep({
-    title: (title ?? `${live.peers.size} peers, ${topology}, ${transport}, ${world}${loss ? `, loss ${loss} %` : ''}: ${item.text.slice(0, 24)}`)
-      + (way.some(hop => hop.unsure) ? ' (not all paths were observed: some hop counts are too low)' : ''),
-    text: item.text, of: item.of, from: item.from, peers: [...live.peers.keys(), ...live.seeds.keys()], links: [...live.links.values(), ...way.filter(hop => hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])], round: /^(ring|line)$/.test(topology),
-    hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), messages, lost,
-  });
-  return true;
+  await wait(LAST_COPIES_MS);
 }
 
-const wait = ms => new Promise(done => setTimeout(done, ms));
+/** Returns the links at a time, or null if they have changed since and the log no longer has them. */
+async function linksAt(timeNs) {
+  if (!live.controls.some(control => control.ok && control.timeNs > timeNs && /^(add|kill|cut|heal|partition|topology)\b/.test(control.command))) {
+    return [...live.links.values()];
+  }
+  await prepare();
+  return timeNs >= known()?.[0] ? [...pictureAt(timeNs).links.values()] : null;
+}
+
+/** Saves a message once it has stopped spreading, with the network and the conditions of its publication. */
+async function keepItem(id, heading = '') {
+  await finished(id);
+  returnToNow(); // The label describes the whole spread, and not only a part that is being replayed.
+  const [item, savedNs] = [live.items.get(id), live.timeNs];
+  const { spans } = await get('/api/trace/' + encodeURIComponent(id));
+  const there = thereAt(item);
+  const way = hopsIn(spans).filter(hop => hop.to < 0 || there.has(hop.to));
+  const links = await linksAt(item.publishedNs);
+  const messages = Number(spans[0].attributes['copies sent']) || null;
+  keep({
+    title: `${heading}${conditionsOf(item)}: ${item.text.slice(0, 24)}${links ? '' : ' (only the links that it used are still known)'}`
+      + (way.some(hop => hop.unsure) ? ' (not all paths were observed: some hop counts are too low)' : ''),
+    text: item.text, of: item.of, from: item.from, peers: [...there, ...live.seeds.keys()], round: /^(ring|line)$/.test(conditionsAt(item.publishedNs).topology),
+    links: [...links ?? [], ...way.filter(hop => !links || hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])],
+    hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), watchedMs: (savedNs - item.publishedNs) / 1e6,
+    messages, lost: messages && Number(spans[0].attributes['copies lost']),
+  });
+}
 
 /** Sends a command and throws if it fails, because a skipped step would make the comparison's title wrong. */
 async function must(command) {
@@ -40,28 +56,18 @@ async function must(command) {
   if (!answer.ok) {
     throw new Error(`${command}: ${answer.text}`);
   }
-  return answer;
 }
 
-async function publishAndKeep(text, title) {
+async function publishAndKeep(text, heading) {
   const from = live.peers.has(store.a) ? store.a : [...live.peers.keys()][0]; // The selected peer may have been killed.
-  const known = new Set(live.items.keys());
-  const answer = await must(`publish ${from} ${text}`);
-  for (let i = 0; i < 100; i++) {
-    const item = [...live.items.values()].find(each => !known.has(each.id) && each.text === text);
-    if (item) {
-      choose(item.id);
-      // The command's result arrives before the events for the last deliveries.
-      if (hops().filter(hop => hop.to >= 0).length >= (answer.fields?.received ?? item.of)) {
-        break;
-      }
-    }
-    await wait(100);
-  }
-  await wait(LAST_COPIES_MS);
-  if (live.items.get(store.message)?.text !== text || !await keepChosen(title)) {
+  const earlier = new Set(live.items.keys());
+  const item = () => [...live.items.values()].find(each => !earlier.has(each.id) && each.text === text);
+  await must(`publish ${from} ${text}`);
+  await until(item, 10_000); // The command's result can arrive before the events.
+  if (!item()) {
     throw new Error(`“${text}” was not published in time`);
   }
+  await keepItem(item().id, heading);
 }
 
 /** Waits for a new topology to settle. Over UDP, a peer relies on its old neighbours until they time out. */
@@ -76,9 +82,7 @@ async function settled() {
   const untilNs = live.timeNs + SETTLES_NS;
   const pace = value => simulated && post('/api/pace', { speed: Number.isFinite(value) ? String(value) : 'max' });
   await pace(Infinity);
-  while (live.timeNs < untilNs && live.generation === generation && !store.ended) {
-    await wait(100);
-  }
+  await until(() => live.timeNs >= untilNs || live.generation !== generation || hasEnded());
   await pace(speed);
 }
 
@@ -87,9 +91,9 @@ const PAIRS = {
     const before = live.conditions.loss;
     try {
       await must('loss 0');
-      await publishAndKeep('nothing is lost', 'loss 0 %');
+      await publishAndKeep('nothing is lost');
       await must('loss 30%');
-      await publishAndKeep('30 % are lost', 'loss 30 %');
+      await publishAndKeep('30 % are lost');
     } finally {
       await must(`loss ${before}`);
     }
@@ -102,20 +106,19 @@ const PAIRS = {
     try {
       await must('topology ring');
       await settled();
-      await publishAndKeep('around the ring', 'a ring');
+      await publishAndKeep('around the ring');
       await must('topology random:3');
       await settled();
-      await publishAndKeep('through random links', 'random links, 3 each');
+      await publishAndKeep('through random links');
     } finally {
       await must(`topology ${before}`);
     }
   },
   async tree() {
     const peers = Math.max(3, Math.min(100, live.peers.size));
-    const loss = live.conditions.loss ? `, loss ${Math.round(live.conditions.loss * 100)} %` : '';
-    await publishAndKeep('a flooded message', `a flood, ${live.peers.size} peers${loss}: each peer forwards it to ${live.run.transport === 'udp' ? 'several neighbours' : 'all neighbours'}`);
-    const tree = await get(`/api/spread?overlay=plumtree&peers=${peers}`);
-    keep({ ...ofOverlay(tree, tree.walks[0]), title: `a tree: Plumtree, ${peers} peers${loss && ', no loss'}` });
+    await publishAndKeep('a flooded message', 'a flood, ');
+    const tree = ofOverlay(await get(`/api/spread?overlay=plumtree&peers=${peers}`));
+    keep({ ...tree, title: `a tree, ${peers} peers, Plumtree, simulated with the default latency and no loss` });
   },
 };
 
@@ -135,11 +138,11 @@ $('compare').addEventListener('click', () => {
   $('why-compare').hidden = live.clock.simulated;
   $('dialog-compare').showModal();
 });
-$('compare-loss').addEventListener('click', () => both('loss'));
-$('compare-shape').addEventListener('click', () => both('shape'));
-$('compare-tree').addEventListener('click', () => both('tree'));
-$('spread-keep').addEventListener('click', async () => {
-  if (await keepChosen()) {
+onClick({
+  'compare-loss': () => both('loss'), 'compare-shape': () => both('shape'), 'compare-tree': () => both('tree'),
+  async 'spread-keep'() {
+    toast('The message is saved when it has stopped spreading …', true, 60_000);
+    await keepItem(store.message);
     toast('Saved. Change something, publish and save again, and then press Compare.');
-  }
+  },
 });

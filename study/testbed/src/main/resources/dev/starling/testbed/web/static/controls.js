@@ -1,22 +1,20 @@
 // The controls: their commands, their availability, and the log of results.
-import { store, live, onChange, changed, seconds, isTimeCommand, wasAbandoned } from './store.js';
-import { get, post, isSaved, look, markChanged, replaceRun } from './api.js';
+import { store, live, onChange, changed, seconds, wasAbandoned } from './store.js';
+import { post, isSaved, look } from './api.js';
+import { send, hasEnded, isTimeCommand, markChanged, replaceRun } from './run.js';
 import { element } from './tables.js';
-import { toast } from './toast.js';
 import { beforehand, goOn, holdBack, stop as stopFollowing } from './spread.js';
 import { hidePing } from './ping.js';
 import { replaySnapshot, showSnapshot } from './snapshot-scene.js';
 import { load as loadSnapshots } from './snapshots.js';
-import { goTo, again, now as returnToNow } from './timeline.js';
+import { again } from './peers-history.js';
+import { goTo } from './timeline.js';
+import { $, button, calm, toast, wait } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const narrow = matchMedia('(max-width: 860px)');
 const REAL_WAIT_MS = 1500;
 const BEGINS_WITHIN_NS = 2e9; // The maximum delay from a publish command to its message.
-const ASK_AGAIN_MS = 100; // The polling interval per pending command.
-let waiting = 0;
 let sentCount = 0; // The number of commands sent, by which a pending animation notices a later command.
 
 const COMMANDS = {
@@ -32,59 +30,22 @@ const COMMANDS = {
   topology: () => `topology ${value('shape')}`,
   loss: () => `loss ${value('loss')}%`,
   latency: () => `latency ${value('lat-min')}ms ${value('lat-max')}ms`,
-  pause: () => store.clock.paused ? 'resume' : 'pause',
-  step: () => 'step 50ms',
-  speed: () => `speed ${value('speed')}`,
   snapshot: () => 'snapshot',
 };
 
-/** Sends a command. Its result appears in every client's log, and a refusal is also shown as a toast. */
-export async function send(command, quietly = false) {
-  if (store.past) {
-    returnToNow(); // Commands apply to the present.
-  }
-  try {
-    const answer = await obeyed(command);
-    if (!quietly && !answer.ok) {
-      toast(answer.text, false);
-    }
-    return answer;
-  } catch (problem) {
-    toast(problem.message, false);
-    return { ok: false, text: problem.message };
-  }
-}
-
-/** Starts a command and polls for its result. A browser has only six connections per server, which pending commands must not occupy. */
-async function obeyed(command) {
-  const { generation } = live;
-  let answer = await post('/api/begin', { command });
-  while (answer.underWay) {
-    waiting++;
-    await new Promise(resolve => setTimeout(resolve, ASK_AGAIN_MS * waiting));
-    waiting--;
-    if (generation !== live.generation) {
-      return { ok: false, text: `Another run started before “${command}” finished.` };
-    }
-    answer = await get('/api/answer?number=' + answer.underWay);
-  }
-  return answer;
-}
-
 /** Activates a control by name if it is available. */
 export function press(name) {
-  if (name === 'replay') {
-    return replaySeed();
+  if (whyNot(name)) {
+    return toast(whyNot(name), false);
   }
-  if (!offered(name)) {
-    toast(whyNot(name), false);
-    return Promise.resolve();
+  if (name === 'replay') {
+    return replaceRun('/api/again', { seed: value('seed') }).catch(problem => toast(problem.message, false));
   }
   const line = COMMANDS[name]();
   if (!/^(ping|snapshot)\b/.test(line)) {
     markChanged();
   }
-  if (narrow.matches && !$('network').hidden && !isTimeCommand(line)) {
+  if (narrow.matches && !$('network').hidden) {
     bringIntoView($('net-moving'));
   }
   return sendWatched(line);
@@ -148,69 +109,31 @@ async function publishAndPlay(line) {
   holdBack(true);
   const answer = send(line).then(told => { refused = !told.ok; return told; });
   for (const since = performance.now(); !refused && !isThere(item()) && performance.now() - since < (item() ? REAL_WAIT_MS : 10 * REAL_WAIT_MS);) {
-    await new Promise(resolve => setTimeout(resolve, 50));
+    await wait(50);
   }
   holdBack(false);
   if (item() && !store.past) {
-    await again(item(), true);
+    again(item(), true);
   }
   return answer;
 }
 
-const SIMULATED = new Set(['loss', 'latency', 'pause', 'step', 'speed']);
-function offered(name) {
-  return !store.ended && (!SIMULATED.has(name) || store.clock.simulated) && (name !== 'snapshot' || !store.run.whyNoSnapshot)
-    && (name !== 'replay' || store.run.replayable);
-}
-
+/** Returns why a control is unavailable, or an empty string. */
 function whyNot(name) {
-  if (store.ended) {
+  if (hasEnded()) {
     return 'The testbed has ended.';
   }
-  if (SIMULATED.has(name)) {
-    return 'This control needs --simulated. Real peers use the machine’s network and clock.';
+  if ((name === 'loss' || name === 'latency') && !store.clock.simulated) {
+    return 'This control needs --simulated. Real peers use the machine’s network.';
   }
-  return name === 'snapshot' ? store.run.whyNoSnapshot : 'This testbed cannot be restarted.';
+  return name === 'snapshot' ? store.run.whyNoSnapshot ?? '' : '';
 }
 
-function replaySeed() {
-  return begin('/api/again', { seed: value('seed') });
-}
-
-/** Starts another run from a recording, and reports any error in the file. */
-export function replay(file) {
-  return begin('/api/replay', { file });
-}
-
-async function begin(path, body) {
-  try {
-    if (await replaceRun(path, body)) {
-      toast('Starting the run …', true);
-    }
-    return '';
-  } catch (problem) {
-    toast(problem.message, false);
-    return problem.message;
-  }
-}
-
-document.querySelectorAll('[data-command]').forEach(control => {
-  if (control.tagName === 'SELECT') {
-    control.addEventListener('change', () => press(control.dataset.command));
-  } else if (!control.form) {
-    control.addEventListener('click', () => press(control.dataset.command));
-  }
-});
+document.querySelectorAll('[data-command]').forEach(control => control.form || control.addEventListener('click', () => press(control.dataset.command)));
 document.querySelectorAll('form[data-form]').forEach(form => form.addEventListener('submit', event => {
   event.preventDefault();
   press(form.dataset.form);
 }));
-// Blur a button after a pointer click, so that the space key acts as a shortcut instead of pressing it again.
-document.addEventListener('click', event => {
-  if (event.detail > 0 && event.target.closest('button[data-command], #more > summary, .switch button')) {
-    document.activeElement.blur();
-  }
-});
 $('swap').addEventListener('click', () => {
   [store.a, store.b] = [store.b, store.a];
   look({ peer: store.a });
@@ -238,11 +161,7 @@ function log(timeNs, command, ok, text) {
     entry = document.createElement('li');
     entry.dataset.asked = command;
     entry.dataset.since = timeNs;
-    const when = element('button', seconds(timeNs), 'when');
-    when.type = 'button';
-    when.title = 'Go to this time';
-    when.addEventListener('click', () => goTo(timeNs));
-    entry.append(when, ' ', element('code', command), element('div'));
+    entry.append(button(seconds(timeNs), () => goTo(timeNs), { className: 'when', title: 'Go to this time' }), ' ', element('code', command), element('div'));
     list.querySelector('.hint')?.remove();
     list.prepend(entry);
   }
@@ -260,16 +179,10 @@ function log(timeNs, command, ok, text) {
 }
 
 /** Returns a button that stops waiting for a command. The command's effects continue. */
-function giveUp(command) {
-  const button = element('button', 'Stop waiting', 'when give-up');
-  button.type = 'button';
-  button.title = 'Any effects of the command continue';
-  button.addEventListener('click', async () => {
-    button.disabled = true;
-    await post('/api/give-up', { command }).catch(problem => toast(problem.message, false));
-  });
-  return button;
-}
+const giveUp = command => button('Stop waiting', ({ target }) => {
+  target.disabled = true;
+  post('/api/give-up', { command }).catch(problem => toast(problem.message, false));
+}, { className: 'when give-up', title: 'Any effects of the command continue' });
 
 /** Updates the delivery counts in the log, for pending publications and for those that continued after their command ended. */
 function progress() {
@@ -323,16 +236,12 @@ function halves(numbers) {
 
 function offer() {
   document.querySelectorAll('[data-command]').forEach(control => {
-    const name = control.dataset.command;
-    const now = offered(name);
-    control.disabled = !now;
-    control.dataset.title ??= control.title;
-    control.title = now ? control.dataset.title : whyNot(name);
+    control.disabled = Boolean(control.title = whyNot(control.dataset.command));
   });
   document.querySelectorAll('input[data-simulated]').forEach(input => { input.disabled = !store.clock.simulated; });
   $('why-simulated').hidden = store.clock.simulated;
-  $('why-snapshot').hidden = offered('snapshot');
-  $('why-snapshot').textContent = offered('snapshot') ? '' : whyNot('snapshot');
+  $('why-snapshot').textContent = whyNot('snapshot');
+  $('why-snapshot').hidden = !whyNot('snapshot');
 }
 
 onChange((what, messages, obeyed, event) => {
@@ -367,6 +276,4 @@ onChange((what, messages, obeyed, event) => {
     const lines = store.cut.length ? store.cut.slice(0, 12).concat(store.cut.length > 12 ? [`and ${store.cut.length - 12} more`] : []) : ['No link is cut.'];
     $('cuts').replaceChildren(...lines.map(line => element('li', line, store.cut.length ? '' : 'hint')));
   }
-  $('pause').textContent = store.clock.paused ? '▶' : '❚❚';
-  $('pause').setAttribute('aria-label', store.clock.paused ? 'Resume' : 'Pause');
 });

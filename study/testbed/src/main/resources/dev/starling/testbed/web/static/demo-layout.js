@@ -107,11 +107,30 @@ function circle(frame, width, height) {
   return { places: new Map(frame.nodes.map(([id], index) => [id, polar(centre, radius, index * gap)])), radius: Math.min(15, radius * gap * .42), numbered: true };
 }
 
+/** Named nodes on an ellipse. The members of a group are neighbours on it, and share a box with the group's label. */
+function grouped(frame, width, height, draw) {
+  const ids = [...new Set([...frame.groups.flatMap(([, members]) => members), ...frame.nodes.map(([id]) => id)])];
+  const gap = TURN / ids.length;
+  const places = new Map(ids.map((id, index) => [id, polar([0, 0], 1, Math.PI + (index + .5) * gap)]));
+  const [wide, high] = [0, 1].map(axis => Math.max(.5, ...[...places.values()].map(place => Math.abs(place[axis]))));
+  const [side, above, below] = [Math.min(100, width / 5), 56, 62];
+  const [halfWidth, halfHeight] = [Math.min(260, width / 2 - side - 8), Math.max(30, Math.min(160, (height - above - below) / 2 - 8))];
+  places.forEach(([x, y], id) => places.set(id, [width / 2 + x / wide * halfWidth, (height + above - below) / 2 + y / high * halfHeight]));
+  const region = draw('g', { class: 'region' });
+  for (const [label, members] of frame.groups.filter(([, some]) => some.length)) {
+    const [xs, ys] = [0, 1].map(axis => members.map(id => places.get(id)[axis]));
+    const [x, y] = [Math.min(...xs) - side, Math.min(...ys) - above];
+    draw('rect', { x, y, width: Math.max(...xs) + side - x, height: Math.max(...ys) + below - y, rx: 16 }, region);
+    draw('text', { x: (Math.min(...xs) + Math.max(...xs)) / 2, y: y + 16 }, region, label);
+  }
+  return { places, radius: width < 500 ? 15 : 22 };
+}
+
 /**
  * The layout of each demonstration, its legend as [tone, shape, text], and whether a finished step still shows its dropped packets. With `byHop`,
  * the packets of a frame travel together, and a highlighted link is an arrow.
  */
-export const DEMOS = {
+const DEMOS = {
   gnutella: {
     layout: mesh, byHop: true, keepsDrops: true,
     legend: [['active', 'stroke', 'first copy of the Query'], ['success', 'stroke', 'QueryHit'], ['focus', 'stroke', 'Push'], ['failure', 'cross', 'duplicate or lost']],
@@ -127,10 +146,13 @@ export const DEMOS = {
   nat: { layout: nat, keepsDrops: true, legend: [['success', 'stroke', 'established path'], ['failure', 'cross', 'dropped packet']] },
   kademlia: {
     layout: kademlia,
-    legend: [['focus', 'round', 'selected peer'], ['focus', 'diamond', 'key'], ['active', 'round', 'known to it'], ['success', 'round', 'responded'], ['failure', 'round', 'no response'], ['absent', 'ring', 'crashed']],
+    legend: [['focus', 'round', 'selected peer'], ['focus', 'diamond', 'key'], ['active', 'round', 'known to it'], ['success', 'round', 'responded'], ['failure', 'round', 'no response'], ['absent', 'round', 'crashed']],
   },
   offline: {
     layout: offline,
-    legend: [['success', 'round', 'can read the latest message'], ['active', 'round', 'stores it, encrypted'], ['absent', 'ring', 'offline'], ['plain', 'diamond', 'bootstrap node']],
+    legend: [['success', 'round', 'can read the latest message'], ['active', 'round', 'stores it, encrypted'], ['absent', 'round', 'offline'], ['plain', 'diamond', 'bootstrap node']],
   },
 };
+
+/** Returns how a demonstration is drawn. One without an entry sends its legend with its events. */
+export const styleOf = demo => DEMOS[demo] ?? { layout: grouped, keepsDrops: true, legend: [] };

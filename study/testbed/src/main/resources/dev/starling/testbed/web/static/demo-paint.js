@@ -1,21 +1,16 @@
 // Draws a frame of a demonstration: its nodes and links, its packets in flight, and its tables.
 import { table } from './tables.js';
-import { DEMOS } from './demo-layout.js';
+import { styleOf } from './demo-layout.js';
+import { $, svgElement } from './parts.js';
 
 const LABEL_HEIGHT = 22;
-const svg = document.getElementById('scene');
+const svg = $('scene');
 let layout = null;
 let trails = null; // The group below the nodes.
 let flight = null; // The group above the nodes.
 let labels = []; // The packets' labels in that group.
 
-function draw(name, attributes, parent = svg, text = '') {
-  const made = document.createElementNS(svg.namespaceURI, name);
-  Object.entries(attributes).forEach(([key, value]) => made.setAttribute(key, value));
-  made.textContent = text;
-  return parent.appendChild(made);
-}
-
+const draw = (name, attributes, parent = svg, text = '') => svgElement(name, attributes, parent, text);
 const pointsOf = ids => ids.map(id => layout.places.get(id));
 const distance = (a, b) => Math.hypot(b[0] - a[0], b[1] - a[1]);
 const towards = (from, to, length) => from.map((start, axis) => start + (to[axis] - start) * length / (distance(from, to) || 1));
@@ -68,7 +63,7 @@ export function drawScene(demo, frame) {
   const { width, height } = svg.getBoundingClientRect();
   svg.replaceChildren();
   svg.classList.toggle('small', width < 500);
-  layout = { ...DEMOS[demo].layout(frame, width, height, draw), byHop: DEMOS[demo].byHop };
+  layout = { ...styleOf(demo).layout(frame, width, height, draw), byHop: styleOf(demo).byHop };
   for (const [path, tone] of frame.links) {
     if (layout.centre || layout.byHop && tone !== 'plain') {
       drawArrow(pointsOf(path), tone);
@@ -140,7 +135,7 @@ const keyOf = cells => cells.filter(cell => !/^\d+ s$/.test(cell)).join('|');
 
 /** Shows the tables of a frame, and highlights the rows that differ from those in an earlier frame. */
 export function drawTables(frame, earlier) {
-  document.getElementById('tables').replaceChildren(...frame.tables.map(({ title, columns, rows, empty }) => {
+  $('tables').replaceChildren(...frame.tables.map(({ title, columns, rows, empty }) => {
     const before = earlier?.tables.find(other => other.title === title)?.rows.map(([cells]) => keyOf(cells));
     const made = table(title, columns.map((name, column) => [name, ([cells]) => cells[column]]), rows);
     [...made.tBodies[0].rows].forEach((line, index) => {

@@ -3,10 +3,11 @@ import { store } from './store.js';
 import { colour, kindColour } from './colours.js';
 import { hidden } from './kinds.js';
 import { flightsAt } from './past.js';
+import { isPlaying } from './timeline.js';
+import { calm } from './parts.js';
 
 const FLIGHTS_MAX = 1500;
 const CARRIERS = new Set(['PUBLISH', 'MESSAGE']);
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
 let flying = [];
 const landing = new Map(); // peer number → the arrival time of the next dot that carries a published item.
 
@@ -56,7 +57,7 @@ export function land(now) {
 export function flightsShown(now) {
   if (store.past) {
     flying = [];
-    return calm.matches && document.body.classList.contains('playing') ? [] : flightsAt(store.timeNs, FLIGHTS_MAX).filter(flight => flight.lost || !hidden(flight.kind));
+    return calm.matches && isPlaying() ? [] : flightsAt(store.timeNs, FLIGHTS_MAX).filter(flight => flight.lost || !hidden(flight.kind));
   }
   flying = flying.filter(flight => now < flight.end);
   flying.forEach(flight => { flight.share = (now - flight.begin) / (flight.end - flight.begin); });

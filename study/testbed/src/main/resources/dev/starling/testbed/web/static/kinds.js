@@ -2,6 +2,7 @@
 import { store, onChange, changed } from './store.js';
 import { kindColour, kindMeaning, kindShape } from './colours.js';
 import { element } from './tables.js';
+import { $, button, group } from './parts.js';
 
 const boxes = document.querySelectorAll('.kinds');
 /** The hidden kinds, initially the continuous background traffic. */
@@ -47,22 +48,14 @@ function key(kind, className) {
   return made;
 }
 
-function button(kind) {
-  const made = element('button', kind);
+function switchOf(kind) {
+  const made = button(kind, () => toggle(kind), { title: kindMeaning(kind), ariaPressed: String(!hidden(kind)) });
   made.prepend(key(kind, ''));
-  made.type = 'button';
-  made.title = kindMeaning(kind);
-  made.setAttribute('aria-pressed', String(!hidden(kind)));
-  made.addEventListener('click', () => toggle(kind));
   return made;
 }
 
 /** Returns a kind's entry for the legend dialog. */
-function meaning(kind) {
-  const name = element('dt', kind);
-  name.prepend(key(kind, 'key'), ' ');
-  return [name, element('dd', kindMeaning(kind) || 'a message of the protocol')];
-}
+const meaning = kind => [group('dt', '', key(kind, 'key'), ' ', kind), element('dd', kindMeaning(kind) || 'a message of the protocol')];
 
 onChange(what => {
   if (what.has('all') && transport !== store.run.transport) {
@@ -76,8 +69,8 @@ onChange(what => {
   if (rebuild || store.traffic.some(({ kind }) => !known.has(kind))) {
     store.traffic.forEach(({ kind }) => known.add(kind));
     const kinds = [...known].sort();
-    boxes.forEach(box => box.replaceChildren(...kinds.map(button)));
-    document.getElementById('legend-kinds').replaceChildren(...kinds.flatMap(meaning));
+    boxes.forEach(box => box.replaceChildren(...kinds.map(switchOf)));
+    $('legend-kinds').replaceChildren(...kinds.flatMap(meaning));
   }
 });
-document.getElementById('explain').addEventListener('click', () => document.getElementById('dialog-legend').showModal());
+$('explain').addEventListener('click', () => $('dialog-legend').showModal());

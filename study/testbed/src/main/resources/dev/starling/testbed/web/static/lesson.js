@@ -1,16 +1,21 @@
-// Lessons and scenarios for the testbed, overlay and demonstration pages: the list, captions and checks.
-import { get, replaceRun, isSaved } from './api.js';
+// Lessons and scenarios: their list, their captions and their checks.
+//
+// The server knows how many steps of a lesson are done. The page has two places for each step: its question at 2 × step, and its explanation
+// after that. The last place is the summary. Each place is an entry in the browser's history.
+import { get, post, isSaved } from './api.js';
+import { $, button, fill, group, onClick, reporting, until } from './parts.js';
+import { run, onRun, refresh, send, replaceRun, hasEnded, isTimeCommand } from './run.js';
 import { element } from './tables.js';
+import { onMove } from './timeline.js';
 
-const $ = id => document.getElementById(id);
-const CHECK_MS = 1500;
-let all = [];
-let playing = null; // {scenario, step, done}
-let current = ''; // The name of the run's scenario, even after its caption has been closed.
-let asked = 0;
-const NOTHING_YET = { checks: [], over: false, caption: '' };
-let standing = NOTHING_YET;
-let tools = {}; // {send, toast} of the page, {show, showNamed} where it has views, and {texts} where captions quote results
+const FIRST_EVENT_MS = 10_000;
+let panel = null;
+let bundled = [];
+let place = 0;
+let placedIn = ''; // The state of the run to which the place belongs.
+let moving = null; // {name} of the lesson, while a step or a rewind is in progress.
+let closed = false;
+let shownAt = Infinity; // The displayed time, on the scale of the captions.
 
 /** Plain descriptions of the checks for new users. */
 const HELD = {
@@ -20,122 +25,133 @@ const HELD = {
   'pings-answered': 'pings were answered', reached: 'every round met its success rate', 'reached-at-last': 'the last round met its success rate', 'healed-within': 'the network recovered quickly',
 };
 
-export function teach(those) {
-  tools = those;
-}
-
-async function load() {
-  const answer = await get('/api/scenarios');
-  all = answer.scenarios;
-  return answer;
-}
+// ---- the list
 
 async function start(path, body) {
   $('dialog-lessons').close();
-  try {
-    if (await replaceRun(path, body)) {
-      tools.show?.('network');
-      tools.toast('Starting the peers …');
-    }
-  } catch (problem) {
-    tools.toast(problem.message, false);
-  }
+  await replaceRun(path, body);
 }
 
-const play = name => start('/api/play', { scenario: name });
-document.querySelectorAll('.back').forEach(back => back.addEventListener('click', () => start('/api/reset', {})));
+const play = name => reporting(() => start('/api/play', { scenario: name }));
 
-/** Starts the current lesson again. The user's own lesson must be chosen again, because the page does not keep its file. */
-export const restart = () => all.some(each => each.name === current) ? play(current) : choose();
+function line({ name, title, about, peers, lesson }) {
+  const made = button('Play', play(name), { className: lesson ? 'primary' : '', ariaLabel: 'Play ' + title });
+  made.dataset.scenario = name;
+  return group('li', '', group('div', '', element('b', title), element('p', `${about} ${peers} peers.`, 'hint')), made);
+}
 
-/** Plays the user's file. An error stays visible while the user corrects the file. */
-async function playOwn() {
+async function choose() {
+  bundled = (await get('/api/scenarios')).scenarios;
+  $('lessons').replaceChildren(...bundled.filter(each => each.lesson).map(line));
+  $('scenarios').replaceChildren(...bundled.filter(each => !each.lesson).map(line));
+  $('dialog-lessons').showModal();
+  $('lessons').querySelector('button').focus();
+}
+
+// An error stays visible while the user corrects the file.
+$('own-file').addEventListener('change', async () => {
   const [file] = $('own-file').files;
   try {
     if (await replaceRun('/api/play-file', { file: await file.text() })) {
       $('own-problem').textContent = '';
       $('dialog-lessons').close();
-      tools.toast('Starting the peers …');
     }
   } catch (problem) {
     $('own-problem').textContent = `${file.name}: ${problem.message}`;
   }
   $('own-file').value = '';
-}
-$('own-lesson').addEventListener('click', () => $('own-file').click());
-$('own-file').addEventListener('change', playOwn);
+});
 
-function line(scenario) {
-  const item = document.createElement('li');
-  const button = element('button', 'Play', scenario.lesson ? 'primary' : '');
-  button.type = 'button';
-  button.setAttribute('aria-label', 'Play ' + scenario.title);
-  button.dataset.scenario = scenario.name;
-  button.addEventListener('click', () => play(scenario.name));
-  const text = document.createElement('div');
-  text.append(element('b', scenario.title), element('p', `${scenario.about} ${scenario.peers} peers.`, 'hint'));
-  item.append(text, button);
-  return item;
-}
+// ---- moving through a lesson
 
-export async function choose() {
-  try {
-    await load();
-    $('lessons').replaceChildren(...all.filter(each => each.lesson).map(line));
-    $('scenarios').replaceChildren(...all.filter(each => !each.lesson).map(line));
-    $('dialog-lessons').showModal();
-    $('lessons').querySelector('button').focus();
-  } catch (problem) {
-    tools.toast(problem.message, false);
-  }
-}
-$('learn').addEventListener('click', choose);
+const isGuided = () => Boolean(run?.scenario?.lesson) && !isSaved;
+const doneAt = target => Math.ceil(target / 2);
+/** Returns whether the lesson itself has paused the run before a step. */
+const pausesBefore = index => run.scenario.steps.slice(0, index).findLast(step => step.do === 'pause' || step.do === 'resume')?.do === 'pause';
+const stateOfRun = () => `${run.scenario?.name} ${run.number} ${run.done}`;
 
-function button(text, action) {
-  const made = element('button', text, 'primary');
-  made.type = 'button';
-  made.addEventListener('click', action);
-  return made;
-}
-
-/** Returns a step's button. Its tooltip shows the equivalent command. */
-function doing(step) {
-  const made = button(step.press || step.do, act);
-  made.title = step.do;
-  return made;
-}
-
-/** Executes the current step when the user presses its button. */
-async function act() {
-  const now = playing;
-  const hadKeys = $('caption').contains(document.activeElement);
-  $('caption-buttons').replaceChildren(element('span', 'in progress …', 'note'));
-  const command = now.scenario.steps[now.step].do;
-  if (command.startsWith('publish') && $('watch')?.checked === false) {
-    $('watch').click();
-  }
-  const answer = await tools.send(command);
-  if (now.scenario.demo) {
-    await check();
-  }
-  if (playing === now) {
-    now.done = answer.ok !== Boolean(now.scenario.steps[now.step].refused);
-    if (now.done && now.scenario.steps[now.step].show) {
-      tools.show(now.scenario.steps[now.step].show);
-    }
-    show();
-    if (hadKeys && document.activeElement === document.body) {
-      $('caption-buttons').querySelector('button').focus({ preventScroll: true });
-    }
+/** Starts the scenario again and runs its first steps, which also undoes the student's experiments. */
+async function rewind(done) {
+  const before = panel.runShown();
+  await post('/api/rewind', { step: String(done) });
+  await until(() => panel.runShown() !== before, FIRST_EVENT_MS);
+  await refresh();
+  if (isGuided() && pausesBefore(done)) {
+    await send('pause'); // The server skips the time commands of the steps that it runs.
   }
 }
 
-function next() {
-  playing.step++;
-  playing.done = false;
+/** Does the work that leads to a place. A later move replaces one that is in progress. */
+async function move(target, work, inHistory = 'pushState') {
+  const mine = moving = { name: run.scenario.name };
+  const keepsFocus = document.activeElement === $('caption-back') && target > 0;
   show();
-  $('caption-buttons').querySelector('button')?.focus();
+  try {
+    await work(() => moving === mine);
+  } finally {
+    if (moving === mine) {
+      moving = null;
+      arrive([target, place], inHistory, !keepsFocus);
+    }
+  }
 }
+
+/** Shows the first of these places that fits the run, or else the explanation of the last finished step. */
+function arrive(places, inHistory, takesFocus) {
+  const [before, state] = [place, stateOfRun()];
+  const hasOtherResult = state !== placedIn;
+  place = places.find(each => doneAt(each) === run.done) ?? Math.max(0, 2 * run.done - 1);
+  placedIn = state;
+  closed = false;
+  history[place === before ? 'replaceState' : inHistory](isGuided() ? { lesson: run.scenario.name, state, place } : null, '');
+  if (hasOtherResult && isGuided()) {
+    panel.showView?.(run.scenario.steps.slice(0, run.done).findLast(step => step.show)?.show);
+  }
+  show();
+  if (takesFocus && !document.activeElement.closest('main, aside, dialog[open]')) {
+    $('caption-buttons').querySelector('button')?.focus({ preventScroll: true });
+  }
+  if (run.scenario && innerWidth <= 860) {
+    // Scroll so that the picture is visible above the caption.
+    (document.querySelector('main > section:not([hidden]) .picture') ?? $('main')).scrollIntoView({ block: 'start' });
+  }
+}
+
+function goTo(target, inHistory) {
+  const interrupts = moving !== null;
+  return move(target, async () => {
+    await refresh();
+    if (interrupts || run.departed || doneAt(target) !== run.done) {
+      await rewind(doneAt(target));
+    }
+  }, inHistory);
+}
+
+const runStep = () => move(place + 1, async isCurrent => {
+  const index = place / 2;
+  await refresh();
+  if (run.departed) {
+    await rewind(index);
+  }
+  const command = run.scenario.steps[index].do;
+  if (run.clock?.paused && !isTimeCommand(command) && !pausesBefore(index)) {
+    await send('resume'); // The step would never end in a run that the student has paused.
+  }
+  if (isCurrent() && (await panel.send(command, true)).ok) {
+    await refresh();
+    if (isCurrent() && run.done === index && isTimeCommand(command)) {
+      await rewind(index + 1); // The server has not counted this time command as a step.
+    }
+  }
+});
+
+const back = () => isGuided() && (moving || place > 0) && goTo(moving ? place : place - 1);
+
+export const restart = () => move(0, () => rewind(0));
+
+addEventListener('popstate', ({ state }) => isGuided() && state?.lesson === run.scenario.name && reporting(() => goTo(state.place, 'replaceState'))());
+
+// ---- the caption
 
 /** Returns a caption from its first question on, or an empty string if it asks none. */
 function questionOf(caption) {
@@ -144,112 +160,99 @@ function questionOf(caption) {
   return first < 0 ? '' : sentences.slice(first).join(' ');
 }
 
-/** Shows the lesson's current step or the scenario's current caption. */
+function verdict([name, held, detail, step], isOpen) {
+  const words = step >= 0 ? name.replace(/^\d+\. /, '') : HELD[name.split(' ')[0]];
+  const text = isOpen ? `… ${words ?? name}` : held && words && run.scenario.lesson ? `✓ ${words}` : `${held ? '✓' : '✗'} ${words ?? name}: ${detail}`;
+  return Object.assign(element('span', text, isOpen ? 'verdict open' : held ? 'verdict' : 'verdict no'), { title: isOpen ? name : `${name}: ${detail}` });
+}
+
+/** Returns the caption of a lesson at the current place. A button is [text, action, tooltip]. */
+function ofLesson({ name, title, steps }) {
+  const index = Math.floor(place / 2);
+  const step = steps[index];
+  if (!step) {
+    const following = bundled.filter(each => each.lesson).find((each, number, lessons) => lessons[number - 1]?.name === name);
+    const buttons = [...following ? [['Next lesson: ' + following.title, play(following.name)]] : [], ['All lessons', choose]];
+    return { title, text: 'The lesson is finished. These checks ran during it:', checks: run.checks, buttons };
+  }
+  const shared = { title: `${title}, ${index + 1} of ${steps.length}`, named: `${step.say} ${step.see}` };
+  return place % 2 === 0 ? { ...shared, text: step.say, buttons: [[step.press || step.do, runStep, step.do]] } : {
+    ...shared, question: questionOf(step.say), text: step.see, buttons: [['Continue', () => move(place + 1, () => {})]],
+    checks: run.checks.filter(check => check[3] === index),
+  };
+}
+
+/** Returns the caption of a scenario that plays by itself, or of a saved lesson, at the displayed time. Checks have no verdict before the end. */
+function ofTime({ title, about, lesson, checks }) {
+  const failed = run.checks.filter(([, held]) => !held).length;
+  if (!lesson && run.over && shownAt >= (run.endNs ?? 0)) {
+    return { title, checks: run.checks, text: `Finished: ${failed ? `${failed} of ${run.checks.length} checks failed` : 'all checks passed'}.${hasEnded() ? '' : ' The peers keep running.'}` };
+  }
+  return { title, text: run.captions.findLast(([at]) => at <= shownAt)?.[1] ?? about, checks: lesson ? [] : checks.map(name => [name]), isOpen: true };
+}
+
 function show() {
-  const { scenario, step, done } = playing;
-  const over = step >= scenario.steps.length;
-  $('caption').hidden = false;
-  $('caption-question').hidden = true;
-  tools.showNamed?.(scenario.lesson && !over ? `${scenario.steps[step].say} ${scenario.steps[step].see}` : '');
-  $('caption-title').textContent = scenario.title + (scenario.lesson && !over ? `, ${step + 1} of ${scenario.steps.length}` : '');
-  if (!scenario.lesson) {
-    $('caption-buttons').replaceChildren();
-  } else if (over) {
-    $('caption-text').textContent = 'The lesson is finished. These checks ran during it:';
-    const following = all.filter(each => each.lesson).find((each, index, lessons) => lessons[index - 1]?.name === scenario.name);
-    $('caption-buttons').replaceChildren(...(following ? [button('Next lesson: ' + following.title, () => play(following.name)), ' '] : []), button('All lessons', choose));
-  } else {
-    const now = scenario.steps[step];
-    const texts = tools.texts?.(step) ?? now;
-    $('caption-question').textContent = questionOf(texts.say);
-    $('caption-question').hidden = !done || !$('caption-question').textContent;
-    $('caption-text').textContent = done ? texts.see : texts.say;
-    $('caption-buttons').replaceChildren(done ? button('Continue', next) : doing(now));
-  }
-  showChecks();
-  if (innerWidth <= 860) {
-    // Scroll so that the picture is visible above the caption.
-    (document.querySelector('main > section:not([hidden]) .picture') ?? $('main')).scrollIntoView({ block: 'start' });
+  const { scenario } = run;
+  $('caption').hidden = !scenario || closed;
+  $('caption-open').hidden = !scenario || !closed;
+  const caption = !scenario ? {} : isGuided() ? ofLesson(scenario) : ofTime(scenario);
+  const { title = '', question = '', text = '', named = '', checks = [], buttons = [], isOpen = false } = caption;
+  panel.showNamed?.(closed ? '' : named);
+  fill($('caption-title'), title);
+  fill($('caption-open'), 'Open the text: ' + title);
+  fill($('caption-question'), question);
+  fill($('caption-text'), text);
+  fill($('caption-checks'), [checks, isOpen], () => checks.map(check => verdict(check, isOpen)));
+  fill($('caption-buttons'), [buttons, place, Boolean(moving)], () => moving ? [element('span', 'in progress …', 'note')]
+    : buttons.map(([label, action, tooltip = '']) => button(label, reporting(action), { className: 'primary', title: tooltip })));
+  $('caption-question').hidden = !question;
+  $('caption-departed').hidden = !isGuided() || !run.departed;
+  $('caption-back').hidden = !isGuided();
+  $('caption-back').disabled = place === 0 && !moving;
+}
+
+function setClosed(now) {
+  closed = now;
+  show();
+  (closed ? $('caption-open') : $('caption-buttons').querySelector('button') ?? $('caption-end')).focus({ preventScroll: true });
+}
+
+/** Shows the caption of a time. Infinity is the present. */
+export function showCaptionAt(at) {
+  shownAt = at;
+  if (panel && run.scenario && !isGuided()) {
+    show();
   }
 }
 
-/**
- * Shows the checks: for a lesson at its end, and for a scenario from the start, but without verdicts until it ends. A demonstration has one check
- * for each step, which is also shown with that step's explanation.
- */
-function showChecks() {
-  const { lesson, demo, steps, about } = playing.scenario;
-  const over = lesson ? playing.step >= steps.length : standing.over;
-  const failed = standing.checks.filter(([, held]) => !held).length;
-  const text = over ? `Finished: ${failed ? `${failed} of ${standing.checks.length} checks failed` : 'all checks passed'}. The peers keep running.` : standing.caption || about;
-  if (!lesson && $('caption-text').textContent !== text) {
-    $('caption-text').textContent = text;
+function followRun() {
+  if (moving && moving.name !== run.scenario?.name && !run.starting) {
+    moving = null;
   }
-  const checks = over || !lesson ? standing.checks : demo && playing.done ? standing.checks.slice(playing.step, playing.step + 1) : [];
-  $('caption-checks').replaceChildren(...checks.map(([name, held, detail]) => {
-    const words = demo ? name.replace(/^\d+\. /, '') : HELD[name.split(' ')[0]];
-    const made = !over && !demo ? element('span', '… ' + (words || name), 'verdict open')
-      : held && lesson && words ? element('span', '✓ ' + words, 'verdict')
-        : element('span', `${held ? '✓' : '✗'} ${words || name}: ${detail}`, held ? 'verdict' : 'verdict no');
-    made.title = `${name}: ${detail}`;
-    return made;
-  }));
-}
-
-async function check() {
-  const now = playing;
-  asked = Infinity; // Allow one request at a time.
-  try {
-    const told = await get('/api/checks');
-    if (playing === now) {
-      standing = told;
-      showChecks();
-    }
-  } catch {
-    // The request is repeated soon.
+  if (!panel || moving || run.starting) {
+    return;
   }
-  asked = performance.now();
-}
-
-function end() {
-  playing = null;
-  $('caption').hidden = true;
-  tools.showNamed?.('');
-}
-$('caption-end').addEventListener('click', end);
-
-/** Returns a lesson's position after these commands and their results, so that a reloaded page continues there. */
-function after(scenario, commands) {
-  let step = -1;
-  for (const [command, ok] of commands) {
-    const following = scenario.steps[step + 1];
-    step += following?.do === command && ok !== Boolean(following.refused) ? 1 : 0;
-  }
-  return { scenario, step: Math.max(0, step), done: step >= 0 };
-}
-
-/** Handles the start of a run, with its scenario, if any, and the commands executed so far. */
-export async function begun(name, commands = []) {
-  end();
-  standing = NOTHING_YET;
-  current = name;
-  if (name) {
-    const { played: scenario, done = [] } = await load();
-    // A saved run accepts no commands, so a lesson cannot continue in it.
-    playing = scenario && !(isSaved && scenario.lesson) && after(scenario, [...commands, ...done.map(command => [command, true])]);
-    if (playing) {
-      if (scenario.lesson && !playing.done) {
-        tools.show?.('network');
-      }
-      show();
-      check();
+  if (stateOfRun() !== placedIn && (isGuided() || !placedIn.startsWith(`${run.scenario?.name} ${run.number} `))) {
+    arrive(history.state?.state === stateOfRun() ? [history.state.place] : [], 'replaceState', true);
+    if (isGuided() && !bundled.length) {
+      get('/api/scenarios').then(answer => { bundled = answer.scenarios; }, () => {}); // Without the list, the summary offers no next lesson.
     }
   }
+  show();
 }
 
-/** Polls the checks. It is called periodically. */
-export function goesOn() {
-  if (playing && performance.now() - asked > CHECK_MS) {
-    check();
-  }
+/** Starts showing the captions beside a panel. */
+export function teach(loaded) {
+  panel = loaded;
+  followRun();
 }
+
+export const KEYS = [
+  ['l', 'lessons and scenarios', choose], ['>', 'go on in a lesson', () => $('caption-buttons').querySelector('button')?.click()], ['<', 'go back in a lesson', back],
+  ['i', 'close or open the text of a lesson', () => run.scenario && setClosed(!closed)],
+];
+
+onRun(followRun);
+onMove(showCaptionAt);
+onClick({ learn: choose, 'own-lesson': () => $('own-file').click(), 'caption-back': back, 'caption-end': () => setClosed(true), 'caption-open': () => setClosed(false) });
+document.querySelectorAll('.leave').forEach(leave => leave.addEventListener('click', reporting(() => start('/api/reset'))));

@@ -1,22 +1,21 @@
 // The network view. Peers are drawn on a canvas that is updated on changes, over a cached image of the links. Messages are animated on another canvas.
 import { store, live, onChange, changed, linkKey, health, natLabel, nodeOf, nameOf } from './store.js';
 import { colour } from './colours.js';
-import { look } from './api.js';
+import { look, fileUrl } from './api.js';
 import { way } from './spread.js';
 import { wordOf } from './words.js';
 import { fly, land, landsAt, inFlight, forgetFlights, flightsShown, paintSpecks } from './flights.js';
 import { paintPing, pingProgress } from './ping.js';
 import { highlighted, paintChannels } from './snapshot-scene.js';
-import { inHall } from './full-screen.js';
-import { showLegend, paintLegend } from './legend.js';
+import { showCounts, paintLegend } from './legend.js';
 import { strokeLinks, paintDots } from './draw-network.js';
 import { CROWD, radius, proxiedLinks, paintLinks, paintWay, paintGhosts, paintNodes, paintRing } from './network-paint.js';
+import { $, calm, inHall, showHover } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const still = $('net-still');
 const moving = $('net-moving');
 const below = document.createElement('canvas'); // The cached image of the links.
-const worker = new Worker(globalThis.starlingWorker ?? '/layout-worker.js');
+const worker = new Worker(fileUrl('/layout-worker.js'));
 let at = new Map(); // number → {x, y}, as it is drawn
 let settled = at; // The latest layout, which the next redraw uses.
 let view = d3.zoomIdentity;
@@ -40,7 +39,6 @@ let drawnNs = -1;
 let graph = '';
 let order = ''; // The structure for which the layout was made: a ring, a partition, or neither.
 const drawnAs = new Map();
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
 
 const FRAME_MS = 1000 / 60;
 const COST_MAX_MS = 2000; // A longer delay means that the browser was suspended.
@@ -202,7 +200,7 @@ function paintPeers(context) {
   paintChannels(context, now);
   paintGhosts(context, now, dead);
   paintNodes(context, now, groups);
-  showLegend([...groups, ['dead', dead], ['proxied link', proxiedLinks()]].map(([word, members]) => [word, members.length]).filter(([, count]) => count));
+  showCounts([...groups, ['dead', dead], ['proxied link', proxiedLinks()]].map(([word, members]) => [word, members.length]).filter(([, count]) => count));
 }
 
 const flights = now => $('show-messages').checked ? flightsShown(now).map(highlighted) : [];
@@ -222,11 +220,9 @@ function drawMoving(now) {
 }
 
 /** Returns the view with its legend, for export. */
-export const picture = () => ({
-  width: size.w + LEGEND_WIDTH,
-  height: size.h,
-  paint(context, dpr) {
-    context.setTransform(dpr, 0, 0, dpr, 0, 0);
+export const pictures = () => [{
+  name: 'network', width: size.w + LEGEND_WIDTH, height: size.h,
+  paint(context) {
     paintLinks(context, scene());
     paintPeers(context);
     paintMoving(context, flights(performance.now()), performance.now());
@@ -234,7 +230,7 @@ export const picture = () => ({
     context.fillRect(size.w, 0, LEGEND_WIDTH, size.h);
     paintLegend(context, size.w + 8, 28);
   },
-});
+}];
 
 function paintMoving(context, some, nowMs) {
   const now = scene();
@@ -297,14 +293,8 @@ moving.addEventListener('pointermove', event => {
   const node = find(event);
   hovered = node?.number ?? null;
   moving.style.cursor = node ? 'pointer' : 'grab';
-  const hover = $('hover');
-  hover.hidden = !node;
-  if (node) {
-    const [x, y] = d3.pointer(event, moving);
-    hover.textContent = `${nameOf(node.number)} · ${health(node)}\n${node.id}\n${node.address}\n${node.nat === '-' || node.number < 0 ? '' : `NAT: ${natLabel(node.nat)} · `}${node.links} links · ${node.received} received · ${node.cached} cached`;
-    hover.style.left = Math.max(0, Math.min(x + 14, size.w - 250)) + 'px';
-    hover.style.top = Math.max(0, Math.min(y + 14, size.h - 90)) + 'px';
-  }
+  showHover($('hover'), event, node && `${nameOf(node.number)} · ${health(node)}\n${node.id}\n${node.address}\n`
+    + `${node.nat === '-' || node.number < 0 ? '' : `NAT: ${natLabel(node.nat)} · `}${node.links} links · ${node.received} received · ${node.cached} cached`);
 });
 moving.addEventListener('pointerleave', () => { hovered = null; $('hover').hidden = true; });
 moving.addEventListener('click', event => {

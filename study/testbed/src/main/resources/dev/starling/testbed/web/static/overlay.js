@@ -1,37 +1,24 @@
-// The overlay page: the peers on a ring, the progress of each lookup or message, and the coverage of the rounds.
-import { follow, post, look, looked, isSaved, reloadOnce, markChanged } from './api.js';
-import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
-import { element, table, whileOpen } from './tables.js';
+// The overlay panel: the peers on a ring, the progress of each lookup or message, and the coverage of the rounds.
+import { get, look, looked, isSaved } from './api.js';
+import { colour, hopColour, hopBands } from './colours.js';
 import { keep, ofOverlay } from './kept.js';
-import { fullScreenSwitch } from './full-screen.js';
-import { SvgContext, download, fineCanvas } from './picture.js';
-import { teach, begun, goesOn, choose } from './lesson.js';
-import { toast } from './toast.js';
-import { asOverlayPage } from './saved.js';
-import { SERVER, now, show, within, searching, files, serverLives, nameOf, early, whole, walkOf, describe, placesOf } from './overlay-shown.js';
-import { places, surface, drawRing, drawWay, drawShares } from './overlay-paint.js';
-import { bucketTable, requestTable } from './overlay-kademlia.js';
-import * as timeline from './overlay-timeline.js';
-import { browserStorage, rememberControls } from './storage.js';
+import { bucketTable, requestTable, withLateResponses } from './overlay-kademlia.js';
+import { places, drawRing, drawWay, drawShares } from './overlay-paint.js';
+import { lastRound, wholeRound, walkAt, moment, readRounds, offerRounds } from './overlay-rounds.js';
+import { SERVER, now, deepest, show, within, searching, files, serverLives, nameOf, early, inTime, honest, received, walkOf, describe, placesOf } from './overlay-shown.js';
+import { $, button, cleared, fill, onClick, showChips, showHover, showLegend, toast } from './parts.js';
+import { run, send as sendCommand, hasEnded, markChanged, isTimeCommand } from './run.js';
+import { rememberControls } from './storage.js';
+import { counted, element, table } from './tables.js';
+import * as timeline from './timeline.js';
 
-const $ = id => document.getElementById(id);
 const SLOWNESS = 12;
-
 /** The latest picture. */
 let live = null;
 /** The number of the walk that the user selected. The selection persists across rounds. */
 let chosen = Number(looked.trace) || 0;
-/** The completed walk that is shown in slow motion, and the start of its playback. */
+/** The completed walk that is shown in slow motion, its picture, and the start of its playback. */
 let slow = null;
-/** The highest hop count so far. */
-let deepest = 1;
-/** Whether the testbed no longer accepts commands. */
-let ended = false;
-let later;
-
-applyTheme(theme());
-
-// ---- which walk is shown, and how far
 
 const current = () => walkOf(chosen);
 
@@ -41,329 +28,215 @@ function chooseWalk(number) {
   look({ trace: number || null });
 }
 
-/** Returns the walk to draw, the time up to which to draw it, and its picture. */
+/** Returns the walk to draw and its picture. In slow motion, that is an earlier walk. */
 function shown() {
   if (!$('slow').checked || timeline.isPast()) {
     slow = null;
-    return [current(), Infinity, now];
+    return [current(), now];
   }
-  const length = slow?.walk.steps.at(-1)?.[0] ?? 0;
-  const at = slow ? (performance.now() - slow.since) / SLOWNESS : 0;
-  if (!slow || at > length + 100) {
-    // A lookup reports its own end, whereas a message or file search ends with its round.
-    const round = searching() || timeline.lastRound()?.overlay !== now.overlay ? null : timeline.lastRound();
-    const next = round ? within(round, current) : searching() && current()?.done ? current() : null;
-    if (next && (round ? round !== slow?.round : next.steps.length && next !== slow?.walk)) {
-      slow = { walk: next, round, since: performance.now() };
-      return [next, 0, round ?? now];
-    }
+  const atMs = () => (performance.now() - slow.since) / SLOWNESS;
+  const round = lastRound()?.overlay === now.overlay ? lastRound() : null;
+  if (round && (!slow || round !== slow.round && atMs() > (slow.walk?.steps.at(-1)?.[0] ?? 0) + 100)) {
+    slow = { walk: within(round, current), round, since: performance.now() };
   }
-  return slow ? [slow.walk, at, slow.round ?? now] : [current(), Infinity, now];
+  if (!slow?.walk) {
+    return [current(), now];
+  }
+  const picture = { ...slow.round, over: false, timeMs: slow.round.beganMs + atMs(), walks: slow.round.walks.map(walk => walkAt(walk, atMs())) };
+  return [within(picture, () => walkOf(slow.walk.number)), picture];
 }
 
-// ---- text
+function summary(walk) {
+  const steps = inTime(walk);
+  const ms = step => `${Math.round(step?.[0] ?? 0)} ms`;
+  if (files()) {
+    const owners = [...new Set(steps.map(step => step[2]))].filter(peer => peer !== SERVER);
+    const more = owners.length > 5 ? ` and ${owners.length - 5} more` : '';
+    return owners.length ? `${owners.length === 1 ? 'peer' : 'peers'} ${owners.slice(0, 5).join(', ')}${more} · ${ms(steps[0])}` : early() ? 'searching …' : 'no response';
+  }
+  return `${searching() ? `${walk.outcome || 'in progress'} · ${counted(Math.max(0, ...steps.map(step => step[3])), 'hop')}` : received(walk)} · ${ms(steps.at(-1))}`;
+}
 
+/** Lists the walks. The buttons are reused, so that they keep the focus. */
 function drawWalks(walk) {
   const box = $('walks');
-  while (box.children.length > now.walks.length) {
-    box.lastChild.remove();
-  }
+  [...box.children].slice(now.walks.length).forEach(each => each.remove());
   now.walks.forEach((each, index) => {
-    const button = box.children[index] ?? box.appendChild(element('button'));
-    const hops = each.steps.reduce((most, step) => Math.max(most, step[3]), 0);
-    const title = searching() || files() ? `${each.from} → ${each.what}` : each.what;
-    const owners = new Set(each.steps.filter(step => step[2] !== SERVER).map(step => step[2]));
-    const text = files() ? owners.size ? `${owners.size === 1 ? 'peer' : 'peers'} ${[...owners].slice(0, 5).join(', ')} · ${Math.round(each.steps[0][0])} ms` : early() ? 'searching …' : 'no response' : searching()
-      ? `${each.outcome || 'in progress'} · ${hops} ${hops === 1 ? 'hop' : 'hops'} · ${Math.round(each.steps.at(-1)?.[0] ?? 0)} ms`
-      : `received by ${each.steps.length} · ${Math.round(each.steps.at(-1)?.[0] ?? 0)} ms`;
-    if (button.dataset.text !== title + text) {
-      button.dataset.text = title + text;
-      button.type = 'button';
-      button.replaceChildren(title, element('small', text));
-    }
-    button.onclick = () => { chooseWalk(chosen === each.number ? 0 : each.number); render(); };
-    button.setAttribute('aria-pressed', String(each.number === walk?.number));
+    const made = box.children[index] ?? box.appendChild(button(''));
+    const texts = [searching() || files() ? `${each.from} → ${each.what}` : each.what, summary(each)];
+    fill(made, texts, () => [texts[0], element('small', texts[1])]);
+    made.onclick = () => { chooseWalk(chosen === each.number ? 0 : each.number); redraw(); };
+    made.ariaPressed = String(each.number === walk?.number);
   });
 }
 
 function head() {
-  const chip = (...parts) => {
-    const made = element('span', '', 'chip');
-    made.append(...parts);
-    return made;
-  };
   const hostile = now.peers.filter(peer => peer[2]).length;
-  $('title').textContent = now.overlay;
-  $('run').replaceChildren(
-    chip(element('b', now.world), ' world'), chip(element('b', String(now.peers.filter(peer => peer[0] !== SERVER).length - hostile)), ' peers'),
-    ...(hostile ? [chip(element('b', String(hostile)), ' hostile')] : []),
-    ...(now.cut ? [chip(element('b', now.cut.length > 60 ? now.cut.slice(0, 60) + ' …' : now.cut))] : []), chip(`${(now.timeMs / 1000).toFixed(1)} s`));
-  $('walks-title').textContent = files() ? 'Searches of this round' : searching() ? 'Lookups of this round' : 'Message of this round';
-  $('keep').hidden = $('compare').hidden = searching() || files();
+  fill($('title'), now.overlay);
+  showChips([
+    ['', now.world, ' world'], ['random seed ', run.seed], ['', honest().length, ' peers'], ...hostile ? [['', hostile, ' hostile']] : [],
+    ...now.cut ? [['', now.cut.length > 30 ? now.cut.slice(0, 30) + ' …' : now.cut]] : []]);
+  fill($('walks-title'), files() ? 'Searches of this round' : searching() ? 'Lookups of this round' : 'Message of this round');
+  $('keep').hidden = searching() || files();
+  $('routing').hidden = $('xor').hidden = !searching();
 }
 
 /** Enables the controls for the live state, because commands always apply to the present. */
 function offer() {
   const hosts = live.overlay === 'kademlia' || live.overlay === 'gossipsub';
-  document.querySelectorAll('[data-line], #form > *').forEach(control => { control.disabled = ended || 'hosts' in control.dataset && !hosts; });
+  document.querySelectorAll('[data-line]').forEach(control => { control.disabled = hasEnded() || 'hosts' in control.dataset && !hosts; });
   $('kill-server').hidden = live.overlay !== 'napster';
   $('kill-server').disabled ||= !live.peers.some(peer => peer[0] === SERVER);
+  $('hold').disabled = !lastRound();
+  $('hold').ariaPressed = String(timeline.isPast());
 }
 
-let legendTold = '';
-
-function legend() {
-  const hops = hopsAlike(Array.from({ length: deepest }, (none, index) => index + 1)).map(({ name, style }) => [style, name]);
-  const entries = [
-    ...current()?.from != null ? [[colour('text'), searching() || files() ? 'requester' : 'publisher']] : [],
-    ...now.overlay === 'napster' ? [[hopColour(1), 'request to the server', 'stroke'], [hopColour(2), 'has the file']] : now.overlay === 'gossipsub' ? [[hopColour(1), 'has the message']] : hops,
-    [colour('faint'), now.overlay !== 'napster' ? searching() ? 'not queried, or no response' : files() ? 'no match' : 'not reached yet' : serverLives() ? 'logged in at the server' : 'has no server to ask'],
-    ...now.overlay === 'gossipsub' ? [[colour('warm'), 'negative score']] : [],
-    ...searching() ? [[colour('warm'), 'key', 'diamond'], [colour('blue'), 'in the requester’s routing table', 'outline'], [colour('blue'), 'range of a bucket', 'stroke'], [colour('dim'), 'arrow: referral', 'stroke']] : [],
-    ...now.peers.some(peer => peer[2]) ? [[colour('bad'), 'attacker', '']] : [],
-    ...now.known.size > now.peers.filter(peer => peer[0] !== SERVER).length ? [[colour('dim'), 'killed', 'cross']] : [],
-  ];
-  if (String(entries) !== legendTold) {
-    legendTold = String(entries);
-    $('legend').replaceChildren(...entries.map(([style, text, shape = 'round']) => {
-      const made = element('span', text);
-      const key = element('i', '', 'key ' + shape);
-      key.style.background = style;
-      made.prepend(key);
-      return made;
-    }));
-  }
+function legend(walk) {
+  const entry = (name, shade, shape) => ({ name, style: colour(shade), shape });
+  const idle = searching() ? 'not queried, or no response' : now.overlay === 'napster' ? serverLives() ? 'logged in at the server' : 'has no server to ask' : files() ? 'no match' : 'not reached yet';
+  showLegend([
+    ...walk?.from != null ? [entry(searching() || files() ? 'requester' : 'publisher', 'text')] : [],
+    ...now.overlay === 'napster' ? [{ name: 'request to the server', style: hopColour(1), shape: 'stroke' }, { name: 'has the file', style: hopColour(2) }]
+      : now.overlay === 'gossipsub' ? [{ name: 'has the message', style: hopColour(1) }, entry('negative score', 'warm')] : hopBands(deepest),
+    ...searching() ? [entry('hollow: responded after the lookup had ended', 'hop-1', 'outline')] : [], entry(idle, 'faint'),
+    ...searching() ? [entry('key', 'warm', 'diamond'), entry('in the requester’s routing table', 'blue', 'outline'), entry('range of a bucket', 'blue', 'stroke'), entry('arrow: referral', 'dim', 'stroke')] : [],
+    ...now.peers.some(peer => peer[2]) ? [entry('attacker', 'bad', 'square')] : [],
+    ...now.known.size > now.peers.filter(peer => peer[0] !== SERVER).length ? [entry('killed', 'dim', 'cross')] : [],
+  ]);
 }
 
-const fillSteps = whileOpen($('steps'), () => {
-  const walk = current();
-  return walk?.requests ? requestTable(describe(walk), walk) : table(walk ? describe(walk) : 'Nothing is in progress', [
-    ['After (ms)', step => step[0].toFixed(1), true], [searching() || files() ? 'Requester' : 'From', step => nameOf(step[1])],
-    [searching() || files() ? 'Responder' : 'To', step => nameOf(step[2])],
-  ], walk?.steps ?? []);
-});
+const stepTable = walk => walk?.requests ? requestTable(describe(walk), walk) : table(walk ? describe(walk) : 'Nothing is in progress', [
+  ['After (ms)', step => step[0].toFixed(1), true], [searching() || files() ? 'Requester' : 'From', step => nameOf(step[1])],
+  [searching() || files() ? 'Responder' : 'To', step => nameOf(step[2])],
+], walk?.steps ?? []);
 
-let roundsTold = '';
-
-function drawRounds() {
-  const told = now.rounds.length ? `${now.rounds.at(-1)[0]}` : '';
-  if (told !== roundsTold) {
-    roundsTold = told;
-    const rounds = now.rounds.toReversed();
-    const made = table('Success rate of the finished rounds', [
-      ['Round', round => round[0], true], ['Success', round => `${round[5]} of ${round[4]}`, true], ...(now.overlay === 'gossipsub' ? [] : [['Hops', round => round[6], true]]),
-      ['Messages', round => round[9], true], ['Slowest', round => round[8] == null ? '–' : Math.round(round[8]) + ' ms', true],
-    ], rounds);
-    // The events before a round are listed below it.
-    [...made.tBodies[0].rows].forEach((row, index) => {
-      if (rounds[index][1]) {
-        const cell = made.tBodies[0].insertRow(row.sectionRowIndex + 1).insertCell();
-        Object.assign(cell, { colSpan: row.cells.length, className: 'happened', textContent: rounds[index][1] });
-      }
-    });
-    $('rounds').replaceChildren(made);
-  }
-}
-
-let routingShown = '';
-
-/** Shows the routing table of a Kademlia lookup's requester. */
-function drawRouting(walk) {
-  $('routing').hidden = $('xor').hidden = !searching();
-  const key = walk?.requests && now.known.has(walk.from) ? `${walk.from}: ${walk.contacts}` : '';
-  if (key !== routingShown) {
-    routingShown = key;
-    $('buckets').replaceChildren(...(key ? [bucketTable(walk)] : []));
-  }
-  $('routing-title').textContent = key ? `Routing table of peer ${walk.from}` : 'Routing table';
-}
-
-function draw() {
-  if (!now) {
-    return;
-  }
-  const [walk, until, picture] = shown();
-  within(picture, () => {
-    drawRing(walk, until);
-    drawWay(walk, until);
-    drawRouting(walk);
-    $('now').textContent = walk ? describe({ ...walk, steps: walk.steps.filter(step => step[0] <= until) }) : '';
+function roundTable() {
+  const rounds = now.rounds.toReversed();
+  const made = table('Success rate of the finished rounds', [
+    ['Round', round => round[0], true], ['Success', round => `${round[5]} of ${round[4]}`, true], ...(now.overlay === 'gossipsub' ? [] : [['Hops', round => round[6], true]]),
+    ['Messages', round => round[9], true], ['Slowest', round => round[8] == null ? '–' : Math.round(round[8]) + ' ms', true],
+  ], rounds);
+  // The events before a round are listed below it.
+  [...made.tBodies[0].rows].forEach((row, index) => {
+    if (rounds[index][1]) {
+      const cell = made.tBodies[0].insertRow(row.sectionRowIndex + 1).insertCell();
+      Object.assign(cell, { colSpan: row.cells.length, className: 'happened', textContent: rounds[index][1] });
+    }
   });
-  drawShares();
-  drawWalks(walk);
+  return made;
 }
 
-// ---- events and user input
+/** Draws the pictures, the tables and the texts from one walk and one picture, so that they agree. */
+function draw() {
+  const [walk, picture] = shown();
+  within(picture, () => {
+    head();
+    legend(walk);
+    drawRing(walk, cleared($('ring')));
+    drawWay(walk, cleared($('way')));
+    drawWalks(walk);
+    fill($('now'), walk ? describe(walk) : '');
+    const hasBuckets = walk?.requests && now.known.has(walk.from);
+    fill($('routing-title'), hasBuckets ? `Routing table of peer ${walk.from}` : 'Routing table');
+    fill($('buckets'), [walk?.from, walk?.contacts], () => hasBuckets ? [bucketTable(walk)] : []);
+    if ($('steps').parentElement.open) {
+      const sent = walk?.requests?.filter(request => !(request[2] > walk.untilMs)).length;
+      fill($('steps'), [$('now').textContent, walk?.steps.length, walk?.steps[0], sent], () => [stepTable(walk)]);
+    }
+  });
+  drawShares(cleared($('shares')));
+  fill($('rounds'), [live.run, now.rounds.at(-1)], () => [roundTable()]);
+}
 
-/** Renders the time selected on the timeline, or the present. */
-function render() {
-  if (!live) {
-    return;
+export function redraw() {
+  if (live) {
+    show(timeline.isPast() ? moment() : { ...live, known: placesOf(live, lastRound()) });
+    offer();
+    draw();
   }
-  const before = now;
-  show(timeline.moment() ?? { ...live, known: placesOf(live, timeline.lastRound()) });
-  deepest = now.walks.reduce((most, walk) => whole(walk).reduce((hops, step) => Math.max(hops, step[3]), most), before?.overlay === now.overlay ? deepest : 1);
-  legend();
-  head();
-  drawRounds();
-  fillSteps();
-  draw();
-  // Refresh the table later, in case the last change was throttled and no other follows.
-  clearTimeout(later);
-  later = setTimeout(fillSteps, 1100);
 }
 
 const asked = picture => picture.walks.map(walk => `${walk.from} ${walk.what}`).join();
 
-function take(event) {
-  if (event.type !== 'overlay') {
-    look({ trace: null, time: null });
-    reloadOnce(); // A testbed, which has its own page, has replaced the overlay.
-    return;
-  }
+export const EVENTS = ['overlay'];
+export const runShown = () => live?.run;
+
+export function take(event) {
   const before = live;
-  const restarted = before?.scenario !== event.scenario || event.timeMs < before.timeMs;
+  const restarted = before !== null && before.run !== event.run;
   // A round's start time is taken from the first picture that shows it.
-  live = { beganMs: !restarted && asked(event) === asked(before) ? before.beganMs : event.timeMs, ...event };
-  if (before && (restarted || before.overlay !== live.overlay)) {
+  live = { beganMs: before && !restarted && asked(event) === asked(before) ? before.beganMs : event.timeMs, ...withLateResponses(event) };
+  if (restarted || before && before.overlay !== live.overlay) {
     chooseWalk(0);
   }
   if (restarted) {
-    $('learn').hidden = !live.scenario;
-    begun(live.scenario);
+    look({ time: null });
   }
-  goesOn();
-  offer();
-  timeline.goesOn(live, restarted && before !== null);
-  if (!timeline.isPast()) {
-    render();
-  }
+  readRounds(live, restarted).then(() => isSaved && redraw());
+  timeline.isPast() ? offer() : redraw();
 }
 
-async function send(command, quietly = false) {
-  timeline.toNow();
-  if (!quietly) {
+export async function send(command, isStep = false) {
+  const announces = !isStep && !isTimeCommand(command);
+  if (announces) {
     markChanged();
-    toast(`${command}: runs when this round ends …`, true, 60_000);
+    toast(`${command}: runs when this round ends${run.clock?.paused ? ', so resume the run' : ''} …`, true, 60_000);
   }
-  try {
-    const answer = await post('/api/control', { command });
-    if (!quietly || !answer.ok) {
-      toast(answer.text, answer.ok);
-    }
-    return answer;
-  } catch (problem) {
-    toast(problem.message, false);
-    return { ok: false, text: problem.message };
+  const answer = await sendCommand(command);
+  if (announces) {
+    toast(answer.text, answer.ok);
   }
+  return answer;
 }
-teach({ send: command => send(command, true), toast });
-document.querySelectorAll('[data-close]').forEach(button => button.addEventListener('click', () => button.closest('dialog').close()));
 
-/** Saves the message of the displayed or last completed round for comparison. */
-$('keep').addEventListener('click', () => {
-  const round = timeline.wholeRound();
+export const pictures = () => [['ring', drawRing], ['way', drawWay]].map(([id, paint]) => {
+  const { clientWidth: width, clientHeight: height } = $(id);
+  const [walk, picture] = shown();
+  return { name: `${now.overlay}-${id}`, width, height, paint: context => within(picture, () => paint(walk, { context, width, height })) };
+});
+
+/** Returns the run up to its last finished round. */
+export async function save() {
+  const kept = await get('/api/rounds');
+  if (!kept.rounds.length) {
+    throw new Error('No round has finished yet.');
+  }
+  return { event: { ...kept.rounds.at(-1), type: 'overlay', run: live.run, over: true, rounds: kept.rounds.map(round => round.rounds[0]) }, answers: { '/api/rounds': kept } };
+}
+
+/** Saves the message of the displayed or last finished round for comparison. */
+function keepRound() {
+  const round = wholeRound();
   if (round?.overlay !== now.overlay || !round.walks.length) {
-    toast('No round of this overlay has finished yet.', false);
-    return;
+    throw new Error('No round of this overlay has finished yet.');
   }
-  keep(ofOverlay(round, round.walks[0]));
-  toast('Saved. Choose Compare to see it beside another one.');
-});
-document.querySelectorAll('[data-line]').forEach(button => button.addEventListener('click', () => send(button.dataset.line)));
-$('form').addEventListener('submit', event => {
-  event.preventDefault();
-  if ($('line').value.trim()) {
-    send($('line').value);
-    $('line').value = '';
-  }
-});
-
-/** Exports both pictures, one file each. */
-function save(asText) {
-  for (const [id, paint] of now ? [['ring', drawRing], ['way', drawWay]] : []) {
-    const { clientWidth: width, clientHeight: height } = $(id);
-    const name = `starling-${now.overlay}-${id}-${(now.timeMs / 1000).toFixed(1)}s`;
-    const [fine, context] = asText ? [null, new SvgContext(width, height, colour('ground'))] : fineCanvas(width, height, colour('ground'));
-    context.setTransform(2, 0, 0, 2, 0, 0);
-    const [walk, until, picture] = shown();
-    within(picture, () => paint(walk, until, surface(context, width, height)));
-    if (asText) {
-      download(name + '.svg', context.toString(), 'image/svg+xml');
-    } else {
-      fine.toBlob(blob => download(name + '.png', blob), 'image/png');
-    }
-  }
+  keep(ofOverlay(round));
+  toast(`Saved the message of round ${round.rounds[0][0]}. Choose Compare to see it beside another one.`);
 }
 
-const fullScreen = fullScreenSwitch(draw);
-$('hall').addEventListener('click', () => $('dialog-hall').showModal());
-$('full').addEventListener('click', () => { $('dialog-hall').close(); fullScreen(); });
-$('save-svg').addEventListener('click', () => save(true));
-$('save-png').addEventListener('click', () => save(false));
-$('save-page').addEventListener('click', async () => {
-  $('save-page').disabled = true;
-  try {
-    download(`starling-${live.overlay}-${(live.timeMs / 1000).toFixed(1)}s.html`, await asOverlayPage(), 'text/html');
-  } catch (problem) {
-    toast(problem.message, false);
-  } finally {
-    $('save-page').disabled = false;
-  }
-});
+const hold = () => timeline.isPast() ? timeline.returnToNow() : timeline.goTo(Infinity);
 
-function otherTheme() {
-  const other = document.documentElement.dataset.theme === 'light' ? 'dark' : 'light';
-  browserStorage.setItem('starling-theme', other);
-  applyTheme(other);
-  render();
-}
-
-$('theme').addEventListener('click', otherTheme);
-const KEYS = {
-  l: () => $('learn').hidden || choose(), t: otherTheme, f: fullScreen,
-  p: timeline.togglePause, v: timeline.play, e: timeline.toNow, '[': () => timeline.jump(-1), ']': () => timeline.jump(1),
-};
-document.addEventListener('keydown', event => {
-  if (!event.ctrlKey && !event.metaKey && !event.altKey && !event.target.closest('#line, select, dialog[open]')) {
-    KEYS[event.key]?.();
-  }
-});
-addEventListener('resize', draw);
-$('slow').addEventListener('change', draw);
+export const KEYS = [['p', 'hold the last finished round, or return to the present', hold]];
 
 function hover(event) {
-  const near = now?.peers.find(([number]) => {
-    const [x, y] = places.get(number) ?? [-99, -99];
-    return Math.hypot(x - event.offsetX, y - event.offsetY) < (event.pointerType === 'touch' ? 18 : 9);
-  });
-  $('hover').hidden = !near;
-  if (near) {
-    const score = near[3] == null ? '' : `\nscore ${near[3].toFixed(2)}`;
-    $('hover').textContent = `${nameOf(near[0])}${near[2] ? ', hostile' : ''}${score}`;
-    $('hover').style.left = `${Math.min(event.offsetX + 14, $('ring').clientWidth - 120)}px`;
-    $('hover').style.top = `${event.offsetY + 10}px`;
-  }
+  const reach = event.pointerType === 'touch' ? 18 : 9;
+  const [number, , hostile, score] = now?.peers.find(([each]) => places.has(each) && Math.hypot(places.get(each).x - event.offsetX, places.get(each).y - event.offsetY) < reach) ?? [];
+  showHover($('hover'), event, number !== undefined && `${nameOf(number)}${hostile ? ', hostile' : ''}${score == null ? '' : `\nscore ${score.toFixed(2)}`}`);
 }
+
+onClick({ keep: keepRound, hold });
+document.querySelectorAll('[data-line]').forEach(each => each.addEventListener('click', () => send(each.dataset.line)));
 $('ring').addEventListener('pointermove', hover);
 $('ring').addEventListener('pointerdown', hover);
+$('slow').addEventListener('change', redraw);
+$('steps').parentElement.addEventListener('toggle', redraw);
+new ResizeObserver(() => requestAnimationFrame(redraw)).observe($('way'));
+offerRounds(redraw);
+rememberControls('slow');
 
 (function slowly() {
-  if (slow || $('slow').checked) {
+  if (live && $('slow').checked) {
     draw();
   }
   requestAnimationFrame(slowly);
 })();
-
-timeline.begin(render);
-rememberControls('slow', 'tl-speed');
-follow(take, state => {
-  ended = state === 'ended' || state === 'refused';
-  document.body.classList.toggle('ended', ended);
-  document.body.classList.toggle('saved', isSaved);
-  $('connection').className = state === 'on' || isSaved ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', off: 'reconnecting', silent: 'not responding', ended: 'the testbed has ended', failed: 'error in this page: reload it', refused: 'no token', saved: 'a saved run' }[state];
-  if (live) {
-    offer();
-  }
-});

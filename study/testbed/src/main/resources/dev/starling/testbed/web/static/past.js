@@ -1,17 +1,17 @@
 // Reconstructs an earlier state by undoing the later observations from the present state.
 import { store, live, changed, linkKey, readCut } from './store.js';
+import { conditionsAt } from './conditions.js';
 import { events, read } from './log.js';
 import { SENT, RECEIVED, LOST } from './events.js';
 
 const FIELDS = ['timeNs', 'peers', 'links', 'seeds', 'seedLinks', 'cut', 'parts', 'cutPairs', 'traffic', 'lost', 'items', 'summary', 'missing', 'dead', 'series', 'run'];
 let anchor = null; // The state at the time when the log was last read.
 
-/** Reads the log, so that any time up to now can be shown. */
+/** Reads the log, so that any time up to now can be shown. After a failure, the data read earlier can still be shown. */
 export async function prepare() {
   const peers = new Map([...live.peers].map(([number, peer]) => [number, { ...peer }])); // Copy them, because the live objects keep changing.
   const now = { ...live, peers, links: new Map(live.links), seeds: new Map(live.seeds), items: new Map(live.items), dead: new Map(live.dead), series: [...live.series] };
-  await read();
-  if (now.generation === live.generation) {
+  if (await read().then(() => true, () => false) && now.generation === live.generation) {
     anchor = { ...now, degree: degrees(now.links, now.seedLinks) };
   }
 }
@@ -27,7 +27,7 @@ export function travel(timeNs) {
 }
 
 /** Shows the present state. */
-export function returnToNow() {
+export function showPresent() {
   store.past = false;
   FIELDS.forEach(field => { store[field] = live[field]; });
   changed('past', 'peers', 'links', 'nodes', 'items', 'totals', 'cut', 'topology', 'time');
@@ -48,11 +48,11 @@ export function pictureAt(timeNs) {
       (number < 0 ? seeds : peers).set(number, peer);
     }
   }
-  const cut = cutAt(timeNs);
+  const { cut = [], topology = 'unknown' } = conditionsAt(timeNs);
   return {
     timeNs, peers: sorted(peers), seeds, links, seedLinks, items, missing, cut, ...readCut(cut), ...trafficAt(timeNs),
     dead: new Map([...lives].filter(([, life]) => life.down <= timeNs).map(([number, life]) => [number, life.down])),
-    series: anchor.series.filter(point => point.timeNs <= timeNs), run: { ...anchor.run, topology: topologyAt(timeNs) },
+    series: anchor.series.filter(point => point.timeNs <= timeNs), run: { ...anchor.run, topology },
     summary: { peers: peers.size, links: links.size, published: anchor.summary.published - after.published, delivered: anchor.summary.delivered - after.delivered },
   };
 }
@@ -191,37 +191,6 @@ function trafficAt(timeNs) {
   }
   return { traffic: [...traffic.values()], lost };
 }
-
-const before = timeNs => live.controls.filter(control => control.ok && control.timeNs <= timeNs);
-
-/** Returns the cuts at a time, assuming that each command takes effect immediately. */
-function cutAt(timeNs) {
-  const cutting = /^(cut|heal|partition|topology)\b/;
-  if (!live.controls.some(control => control.ok && cutting.test(control.command) && control.timeNs > timeNs && control.timeNs <= anchor.timeNs)) {
-    return anchor.cut;
-  }
-  const pairs = new Set();
-  let partition = '';
-  for (const { command } of before(timeNs)) {
-    const [word, one, other] = command.split(' ');
-    const pair = `cut ${Math.min(one, other)} ${Math.max(one, other)}`;
-    if (word === 'cut') {
-      pairs.add(pair);
-    } else if (word === 'partition') {
-      partition = command;
-    } else if (word === 'topology') {
-      pairs.clear();
-    } else if (command === 'heal') {
-      pairs.clear();
-      partition = '';
-    } else if (word === 'heal') {
-      pairs.delete(pair);
-    }
-  }
-  return [...pairs, ...partition ? [partition] : []];
-}
-
-const topologyAt = timeNs => before(timeNs).findLast(control => control.command.startsWith('topology '))?.command.slice(9) ?? live.firstTopology;
 
 /** Returns the messages in flight at a time, with their sender, receiver, progress and kind. */
 export function flightsAt(timeNs, most) {

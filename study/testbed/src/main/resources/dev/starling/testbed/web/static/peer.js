@@ -2,9 +2,11 @@
 import { store, onChange, health, natLabel, nodeOf, seconds } from './store.js';
 import { get, isSaved } from './api.js';
 import { table, element } from './tables.js';
+import { hasEnded } from './run.js';
 import { select } from './network.js';
+import { $, button, group } from './parts.js';
 
-const box = document.getElementById('peer');
+const box = $('peer');
 let opened = false;
 let asked = 0;
 let last = 0;
@@ -54,15 +56,7 @@ document.addEventListener('keydown', event => {
   }
 });
 
-function headed(number) {
-  const title = element('h2', 'Peer ' + number);
-  const close = element('button', '×');
-  close.type = 'button';
-  close.setAttribute('aria-label', 'Close');
-  close.addEventListener('click', shut);
-  title.append(close);
-  return title;
-}
+const headed = number => group('h2', '', 'Peer ' + number, button('×', shut, { ariaLabel: 'Close' }));
 
 /** Shows the panel of a dead peer, whose messages remain in the space–time diagram. */
 function died(number) {
@@ -87,14 +81,7 @@ function draw(peer) {
     ['State', health(nodeOf(peer.number) ?? peer)], ['Address', peer.address], ['NAT type', natLabel(peer.natType)],
     ['Links', peer.neighbours.length], ['Messages received', peer.received], ...store.past || isSaved ? [] : [['Packets cached', peer.cached]],
   ];
-  const neighbours = element('div', '', 'neighbours');
-  for (const neighbour of peer.neighbours.slice(0, 200)) {
-    const button = element('button', String(neighbour));
-    button.type = 'button';
-    button.title = 'Show peer ' + neighbour;
-    button.addEventListener('click', () => select(neighbour));
-    neighbours.append(button);
-  }
+  const neighbours = group('div', 'neighbours', ...peer.neighbours.slice(0, 200).map(each => button(each, () => select(each), { title: 'Show peer ' + each })));
   const counters = document.createElement('details');
   counters.open = open;
   const entries = Object.entries(peer.counters);
@@ -120,7 +107,7 @@ onChange(what => {
   } else if (what.has('all')) {
     opened = false;
     box.hidden = true;
-  } else if (opened && stale && !waiting && (isSaved || !store.ended) && performance.now() - last > 1000) {
+  } else if (opened && stale && !waiting && (isSaved || !hasEnded()) && performance.now() - last > 1000) {
     show();
   }
 });

@@ -1,4 +1,5 @@
 // Exports views as SVG with real text, or as PNG at twice the resolution.
+import { svgElement } from './parts.js';
 
 const escape = text => String(text).replace(/[&<>"]/g, letter => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' })[letter]);
 const short = number => Math.round(number * 100) / 100;
@@ -69,15 +70,6 @@ export class SvgContext {
   }
 }
 
-/** Downloads content as a file. */
-export function download(name, content, type) {
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(content instanceof Blob ? content : new Blob([content], { type }));
-  link.download = name;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
-}
-
 /** Returns a canvas with twice the resolution. */
 export function fineCanvas(width, height, ground) {
   const canvas = document.createElement('canvas');
@@ -95,25 +87,24 @@ export function standalone(svg, ground) {
   const originals = [svg, ...svg.querySelectorAll('*')];
   [copy, ...copy.querySelectorAll('*')].forEach((element, index) => {
     const style = getComputedStyle(originals[index]);
-    for (const name of ['fill', 'stroke', 'stroke-width', 'stroke-dasharray', 'font-size', 'font-family', 'text-anchor', 'opacity']) {
+    for (const name of ['fill', 'stroke', 'stroke-width', 'stroke-dasharray', 'font-size', 'font-family', 'font-weight', 'text-anchor', 'dominant-baseline', 'paint-order', 'opacity']) {
       element.setAttribute(name, style.getPropertyValue(name));
     }
     element.removeAttribute('class');
   });
-  copy.setAttribute('xmlns', 'http://www.w3.org/2000/svg');
-  const rect = document.createElementNS('http://www.w3.org/2000/svg', 'rect');
-  Object.entries({ width: '100%', height: '100%', fill: ground }).forEach(([key, value]) => rect.setAttribute(key, value));
-  copy.prepend(rect);
+  copy.setAttribute('width', svg.clientWidth);
+  copy.setAttribute('height', svg.clientHeight);
+  copy.prepend(svgElement('rect', { width: '100%', height: '100%', fill: ground }));
   return new XMLSerializer().serializeToString(copy);
 }
 
 function outline(element) {
-  const [x, y, width, height, r, x1, y1, x2, y2] = ['x', 'y', 'width', 'height', 'r', 'x1', 'y1', 'x2', 'y2'].map(name => Number(element.getAttribute(name)));
-  const path = new Path2D(element.getAttribute('d') ?? '');
+  const [x, y, width, height, r, cx, cy, x1, y1, x2, y2] = ['x', 'y', 'width', 'height', 'r', 'cx', 'cy', 'x1', 'y1', 'x2', 'y2'].map(name => Number(element.getAttribute(name)));
+  const path = new Path2D(element.hasAttribute('points') ? 'M' + element.getAttribute('points') : element.getAttribute('d') ?? '');
   if (element.tagName === 'rect') {
     path.rect(x, y, width, height);
   } else if (element.tagName === 'circle') {
-    path.arc(0, 0, r, 0, 2 * Math.PI);
+    path.arc(cx, cy, r, 0, 2 * Math.PI);
   } else if (element.tagName === 'line') {
     path.moveTo(x1, y1);
     path.lineTo(x2, y2);
@@ -124,11 +115,12 @@ function outline(element) {
 /** Paints an SVG element on a canvas directly, because the page may load only its own images. */
 export function painted(svg, ground) {
   const [canvas, context] = fineCanvas(svg.clientWidth, svg.clientHeight, ground);
-  for (const element of svg.querySelectorAll('line, rect, path, circle, text')) {
-    const { fill, stroke, strokeWidth, strokeDasharray, fontSize, fontFamily, textAnchor } = getComputedStyle(element);
+  for (const element of svg.querySelectorAll('line, polyline, rect, path, circle, text')) {
+    const { fill, stroke, strokeWidth, strokeDasharray, fontSize, fontFamily, textAnchor, dominantBaseline, opacity } = getComputedStyle(element);
     const { a, b, c, d, e, f } = element.getCTM();
     context.setTransform(2 * a, 2 * b, 2 * c, 2 * d, 2 * e, 2 * f);
     Object.assign(context, { fillStyle: fill, strokeStyle: stroke, lineWidth: parseFloat(strokeWidth), font: `${fontSize} ${fontFamily}`, textAlign: { middle: 'center', end: 'right' }[textAnchor] ?? 'left' });
+    Object.assign(context, { globalAlpha: opacity, textBaseline: dominantBaseline === 'central' ? 'middle' : 'alphabetic' });
     if (element.tagName === 'text') {
       context.fillText(element.textContent, Number(element.getAttribute('x')), Number(element.getAttribute('y')));
       continue;

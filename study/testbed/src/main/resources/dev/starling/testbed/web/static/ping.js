@@ -7,9 +7,8 @@ import { letters } from './draw-network.js';
 import { choose } from './spread.js';
 import { element } from './tables.js';
 import { analyse } from './trace-model.js';
+import { $, calm, group, trace } from './parts.js';
 
-const $ = id => document.getElementById(id);
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const LEG_MS = 1300; // The time in which an arrow grows.
 const PAUSE_MS = 300;
 const TIMEOUT_NS = 5e9;
@@ -58,9 +57,7 @@ function spanRow({ span }) {
   const percent = ns => 100 * ns / Math.max(1, endNs - startNs) + '%';
   const bar = element('i');
   Object.assign(bar.style, { marginLeft: percent(span.startNs - startNs), width: percent(span.durationNs), background: peerColour(span.peer) });
-  const row = element('li');
-  row.append(element('span', `peer ${span.peer}: ${span.name}`), bar);
-  return row;
+  return group('li', '', element('span', `peer ${span.peer}: ${span.name}`), bar);
 }
 
 /** Yields the traced pings that satisfy a condition on their start time, oldest first. */
@@ -159,17 +156,12 @@ function arc(from, to, bend, clearance) {
 function paintArrow(context, scene, at, share, style, label) {
   context.strokeStyle = context.fillStyle = style;
   context.lineWidth = 3;
-  context.beginPath();
-  for (let i = 0; i <= CURVE_POINTS; i++) {
-    const { x, y } = at(share * i / CURVE_POINTS);
-    context[i ? 'lineTo' : 'moveTo'](x, y);
-  }
+  trace(context, d3.range(CURVE_POINTS + 1).map(i => at(share * i / CURVE_POINTS)).map(({ x, y }) => [x, y]));
   context.stroke();
   context.setLineDash([]);
   const [tip, before] = [at(share), at(share - .01)];
   const angle = Math.atan2(tip.y - before.y, tip.x - before.x);
-  context.beginPath();
-  [[0, 5], [2.4, 9], [-2.4, 9]].forEach(([turn, r], i) => context[i ? 'lineTo' : 'moveTo'](tip.x + r * Math.cos(angle + turn), tip.y + r * Math.sin(angle + turn)));
+  trace(context, [[0, 5], [2.4, 9], [-2.4, 9]].map(([turn, r]) => [tip.x + r * Math.cos(angle + turn), tip.y + r * Math.sin(angle + turn)]));
   context.fill();
   context.font = letters(scene, 12, 'bold');
   const middle = at(share / 2);

@@ -2,15 +2,15 @@
 import { store, live, onChange, changed, outdates, lastAction } from './store.js';
 import { get } from './api.js';
 import { colour } from './colours.js';
-import { below, strokeLinks } from './draw-network.js';
+import { below, letters, strokeLinks } from './draw-network.js';
 import { RECEIVED } from './events.js';
 import { reveal } from './kinds.js';
 import { events, read } from './log.js';
 import { choose } from './spread.js';
 import { counted } from './tables.js';
 import { replay } from './timeline.js';
+import { $, until } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const LABELS_MAX = 40;
 const WORDS_MAX = 6; // With more labels, they are only numbers.
 const CATCH_UP_MS = 2000;
@@ -52,16 +52,14 @@ async function introduce() {
 export async function replaySnapshot() {
   const { snapshot } = store;
   // The command's result arrives before the observations of its last messages.
-  for (const since = performance.now(); live.timeNs < snapshot.endNs && performance.now() - since < CATCH_UP_MS;) {
-    await new Promise(resolve => setTimeout(resolve, 50));
-  }
+  await until(() => live.timeNs >= snapshot.endNs, CATCH_UP_MS);
   await read().catch(() => {});
   if (store.snapshot === snapshot && snapshot.startNs >= live.sinceNs) {
     findMarkers(snapshot);
     // The time that the initiator then waits for reports shows nothing new.
     const lastNs = Math.min(snapshot.endNs, Math.max(...cutNs.values(), ...markerNs.values()));
     const marginNs = .06 * (lastNs - snapshot.startNs);
-    await replay(snapshot.startNs - marginNs, lastNs + marginNs);
+    await replay(snapshot.startNs - marginNs, lastNs - snapshot.startNs + 2 * marginNs, lastNs + marginNs);
   }
 }
 
@@ -114,8 +112,21 @@ export function paintChannels(context, scene) {
   context.globalAlpha = 1;
   const filled = withPayments().map(channel => [channel[3], halfOf(channel)]).filter(([, half]) => half.length);
   strokeLinks(context, halves, filled.map(([, half]) => half), colour('hop-3'), 3);
-  for (const [tokens, [middle]] of filled.length <= LABELS_MAX ? filled : []) {
-    below(context, scene, { x: middle.x, y: middle.y - 8 }, filled.length <= WORDS_MAX ? counted(tokens, 'token') : String(tokens), colour('text'));
+  paintTokens(context, scene, filled.length <= LABELS_MAX ? filled : []);
+}
+
+/** Writes each channel's tokens on its line, at the first point where they cover neither a peer nor another label. */
+function paintTokens(context, scene, channels) {
+  const height = scene.hall ? 24 : 14;
+  const taken = channels.length ? [...store.peers.keys()].map(scene.screen).filter(Boolean).map(point => ({ ...point, width: 2 * height })) : [];
+  context.font = letters(scene, 11);
+  for (const [tokens, [middle, end]] of channels) {
+    const text = channels.length <= WORDS_MAX ? counted(tokens, 'token') : String(tokens);
+    const { width } = context.measureText(text);
+    const points = [0, 1, -1, 2, -2].flatMap(row => [.4, .2, .6, 0].map(share => ({ x: middle.x + share * (end.x - middle.x), y: middle.y + share * (end.y - middle.y) + row * height, width })));
+    const point = points.find(one => taken.every(other => Math.abs(one.x - other.x) > (width + other.width) / 2 + 4 || Math.abs(one.y - other.y) >= height)) ?? points[0];
+    taken.push(point);
+    below(context, scene, { x: point.x, y: point.y - .6 * height }, text, colour('text'));
   }
 }
 

@@ -3,8 +3,8 @@ import { store, onChange, seconds, millis } from './store.js';
 import { get } from './api.js';
 import { algorithm, replaySnapshot, showSnapshot } from './snapshot-scene.js';
 import { table, element, counted } from './tables.js';
+import { $, button } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const ATTEMPT = 'attempt';
 /** The reasons why a peer is missing, by their words in the API. */
 const REASONS = { late: 'did not report before the deadline', closed: 'its channels were closed', 'not reached': 'no marker reached it' };
@@ -56,23 +56,19 @@ function draw() {
 
 const attemptTitle = () => attempt.ok === undefined ? 'Snapshot in progress' : 'Snapshot failed';
 
+function summary({ id, timeNs, startNs, consistent, conserved, complete, processes, missing }) {
+  const fault = !consistent ? ' · ✗ inconsistent' : !conserved ? ' · ✗ not conserved' : !complete ? ' · ✗ incomplete' : '';
+  return id === ATTEMPT ? `at ${seconds(timeNs)}` : `at ${seconds(startNs)} · ${processes.length} of ${counted(processes.length + missing.length, 'peer')}${fault}`;
+}
+
 function line(entry, isChosen) {
-  const button = element('button', entry.id === ATTEMPT ? attemptTitle() : `Snapshot ${entry.id}`);
-  button.type = 'button';
-  button.setAttribute('aria-pressed', String(isChosen));
-  if (entry.id === ATTEMPT) {
-    button.append(element('small', `at ${seconds(entry.timeNs)}`));
-  } else {
-    const fault = !entry.consistent ? 'inconsistent' : !entry.conserved ? 'not conserved' : !entry.complete ? 'incomplete' : '';
-    const peers = `${entry.processes.length} of ${counted(entry.processes.length + entry.missing.length, 'peer')}`;
-    button.append(element('small', `at ${seconds(entry.startNs)} · ${peers}${fault && ` · ✗ ${fault}`}`));
-  }
-  button.addEventListener('click', () => {
+  const made = button(entry.id === ATTEMPT ? attemptTitle() : `Snapshot ${entry.id}`, () => {
     chosen = entry.id;
     draw();
     $('sn-list').querySelector('[aria-pressed=true]').focus({ preventScroll: true });
-  });
-  return button;
+  }, { ariaPressed: String(isChosen) });
+  made.append(element('small', summary(entry)));
+  return made;
 }
 
 function explanation() {
@@ -107,9 +103,7 @@ function missingPeers({ missing }) {
 function detail(snapshot) {
   const slow = snapshot.processes.filter(process => process[4]).map(process => process[0]);
   const [held, moving] = [snapshot.processes, snapshot.channels].map(rows => d3.sum(rows, row => row[3]));
-  const replay = element('button', 'Replay in the network view');
-  replay.type = 'button';
-  replay.addEventListener('click', () => {
+  const replay = button('Replay in the network view', () => {
     $('tab-network').click();
     showSnapshot(snapshot);
     replaySnapshot();

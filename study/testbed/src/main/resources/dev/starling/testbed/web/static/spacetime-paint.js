@@ -1,6 +1,6 @@
 // Draws the marks and cuts of the space–time diagram. A scene maps times and peers to coordinates.
 import { store, nameOf, onChange } from './store.js';
-import { inHall } from './full-screen.js';
+import { inHall } from './parts.js';
 import { colour } from './colours.js';
 import { events } from './log.js';
 import { hops } from './spread.js';

@@ -7,14 +7,12 @@ import { events, read } from './log.js';
 import { table, whileOpen } from './tables.js';
 import { select } from './network.js';
 import { isInChannel } from './snapshot-scene.js';
-import { inHall } from './full-screen.js';
 import { TOP, paintAxes, strokeArrows, distanceToLine } from './draw-spacetime.js';
 import { LEFT, describeLane, paintMarks, paintChosen, paintCut } from './spacetime-paint.js';
 import { load as loadSnapshots, latest } from './snapshots.js';
+import { $, calm, cleared, inHall, showHover } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const canvas = $('st-canvas');
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const HASTY = 6_000;
 const FOLLOWED_NS = 2e9; // The initial width of the view.
 let shown = false, loading = false;
@@ -107,28 +105,20 @@ function bend(number, timeNs) {
 
 function resize() {
   const box = canvas.parentElement.getBoundingClientRect();
-  const dpr = Math.min(devicePixelRatio || 1, 2);
-  if (box.width !== size.w || box.height !== size.h || canvas.width !== Math.round(box.width * dpr)) {
+  if (box.width !== size.w || box.height !== size.h) {
     size = { w: box.width, h: box.height };
-    canvas.width = Math.max(1, Math.round(box.width * dpr));
-    canvas.height = Math.max(1, Math.round(box.height * dpr));
     makeLanes();
     dirty = true;
   }
-  return dpr;
 }
 
 function draw() {
-  const dpr = resize();
-  const context = canvas.getContext('2d');
-  context.setTransform(dpr, 0, 0, dpr, 0, 0);
-  context.clearRect(0, 0, size.w, size.h);
-  paint(context);
+  paint(cleared(canvas).context);
   dirty = performance.now() < hastyUntil;
 }
 
 /** Returns the view for export. */
-export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { context.setTransform(dpr, 0, 0, dpr, 0, 0); paint(context); } });
+export const pictures = () => [{ name: 'spacetime', width: size.w, height: size.h, paint }];
 
 function paint(context) {
   paintAxes(context, scene(), describeLane);
@@ -267,7 +257,7 @@ function showLastAction() {
 
 const refreshCuts = () => loadSnapshots().then(offerCuts, () => {});
 
-export function zoomBy(factor, px = size.w / 2) {
+function zoomBy(factor, px = size.w / 2) {
   const middle = timeAt(px);
   const width = Math.max(1e5, Math.min(600e9, (t1 - t0) * factor));
   const share = (px - LEFT) / (size.w - LEFT - 10);
@@ -376,15 +366,9 @@ function nearest(event) {
 }
 
 function hover(event) {
-  const box = $('st-hover');
   const best = nearest(event);
-  box.hidden = best < 0;
-  if (best >= 0) {
-    box.textContent = `${events.kinds[events.kind[best]]}: ${nameOf(events.from[best])} → ${nameOf(events.to[best])}\nsent ${seconds(events.sent[best])}\n`
-      + (events.state[best] === LOST ? 'lost' : 'received after ' + millis((events.end[best] - events.sent[best]) / 1e6));
-    box.style.left = Math.min(event.offsetX + 14, size.w - 200) + 'px';
-    box.style.top = Math.min(event.offsetY + 14, size.h - 70) + 'px';
-  }
+  showHover($('st-hover'), event, best >= 0 && `${events.kinds[events.kind[best]]}: ${nameOf(events.from[best])} → ${nameOf(events.to[best])}\nsent ${seconds(events.sent[best])}\n`
+    + (events.state[best] === LOST ? 'lost' : 'received after ' + millis((events.end[best] - events.sent[best]) / 1e6)));
 }
 
 export function all() {

@@ -1,11 +1,12 @@
 // "Watch it spread": follows one published message. Peers are coloured by hop count, the path is drawn as a tree, and a curve shows the deliveries over
 // time.
 import { store, live, onChange, changed, millis, newest } from './store.js';
+import { conditionsOf } from './conditions.js';
 import { get, look, post } from './api.js';
 import { colour } from './colours.js';
 import { landsAt } from './flights.js';
+import { $, until } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const ASK_MS = 300;
 const ASK_COST = 4; // Requests for large trees are spaced so that they take at most a quarter of the time.
 const REVEAL_MS = 60;
@@ -17,7 +18,7 @@ const WATCH_MS = 30_000;
 /** After this time, a message that is still spreading is sped up. */
 const LONG_MS = 8_000;
 /** After this time without a new delivery, a message counts as finished. */
-const QUIET_MS = 4_000;
+export const QUIET_MS = 4_000;
 let followed = null; // {id, from, publishedNs, hops: peer → {from, hop, atNs, seenMs, seen}, begun, over}
 let before = null; // The speed to restore afterwards.
 let slowed = null; // The reduced speed that was set for the animation.
@@ -25,6 +26,7 @@ let heldBack = false; // Whether new messages are left for the replay to select.
 let revealing;
 
 export const isFollowing = () => followed !== null;
+export const deepestHop = () => followed?.deepest ?? 1;
 
 /** Sets the speed for the animation. This is not a user's command, so it is not logged. */
 async function pace(speed) {
@@ -91,12 +93,7 @@ export async function beforehand(line) {
 }
 
 /** Waits until the speed is restored and the animation has finished. */
-export async function seen() {
-  const since = performance.now();
-  while ((before !== null || unseen()) && performance.now() - since < WATCH_MS) {
-    await new Promise(resolve => setTimeout(resolve, 100));
-  }
-}
+export const seen = () => until(() => before === null && !unseen(), WATCH_MS);
 
 /** Restores the previous speed. */
 export function goOn() {
@@ -125,10 +122,7 @@ export function choose(id) {
 }
 
 /** Returns the peers that were running at an item's publication, including those that have died since. */
-const thereAt = item => new Set([...live.peers.keys(), ...[...live.dead].filter(([, diedNs]) => diedNs > item.publishedNs).map(([number]) => number)].filter(number => number <= item.last));
-
-/** Returns whether a peer was running when the selected message was published. */
-export const isFor = number => followed.there.has(number);
+export const thereAt = item => new Set([...live.peers.keys(), ...[...live.dead].filter(([, diedNs]) => diedNs > item.publishedNs).map(([number]) => number)].filter(number => number <= item.last));
 
 export function stop() {
   choose(null);
@@ -136,7 +130,7 @@ export function stop() {
 }
 
 /** Returns the hops of the selected message, with their send and delivery times. */
-export const hops = () => followed ? [...followed.hops].map(([to, hop]) => ({ to, ...hop })).filter(hop => hop.from != null) : [];
+export const hops = () => followed ? [...followed.hops.values()] : [];
 
 /** Returns whether the hops to all receivers are known. The delivery count arrives earlier. */
 const isTold = item => [...followed.hops.keys()].filter(peer => peer >= 0).length >= item.delivered;
@@ -193,29 +187,29 @@ function isLong(now) {
   return ms - now.newsMs > QUIET_MS || ms - now.begun > WATCH_MS;
 }
 
-/** Takes only as many hops as the item has deliveries, because the page has not received the other events yet. */
-function take(now, item, spans) {
+/** Returns the first hop to each node of a propagation tree, in the order of arrival. */
+export function hopsIn(spans) {
   const byId = new Map(spans.map(span => [span.id, span]));
-  const wayTo = span => {
+  const unseen = span => span.name.startsWith('not seen'); // The hop counts below such a span are lower bounds.
+  return spans.filter(span => byId.has(span.parent)).map(span => {
     const way = [];
     for (let each = span; byId.has(each.parent) && way.length < 10_000; each = byId.get(each.parent)) {
       way.push(each);
     }
-    return way;
-  };
-  const unseen = span => span.name.startsWith('not seen'); // The hop counts below such a span are lower bounds.
-  const end = span => span.startNs + span.durationNs;
+    return { to: span.peer, from: byId.get(span.parent).peer, hop: way.length, sentNs: span.startNs, atNs: span.startNs + span.durationNs, unknown: unseen(span), unsure: way.some(unseen) };
+  }).sort((one, other) => one.atNs - other.atNs);
+}
+
+/** Takes only as many hops as the item has deliveries, because the page has not received the other events yet. */
+function take(now, item, spans) {
   const known = now.hops;
   let room = item.delivered + item.later;
   now.hops = new Map();
-  for (const span of spans.filter(each => byId.has(each.parent)).sort((one, other) => end(one) - end(other))) {
-    if (span.peer < 0 || room-- > 0) {
-      const from = byId.get(span.parent).peer;
-      const { seen = false, seenMs = Math.max(landsAt(span.peer) ?? 0, now.hops.get(from)?.seenMs ?? 0) } = known.get(span.peer) ?? {};
-      const way = wayTo(span);
-      now.hops.set(span.peer, { from, hop: way.length, sentNs: span.startNs, atNs: end(span), unknown: unseen(span), unsure: way.some(unseen), seen, seenMs });
-    }
+  for (const hop of hopsIn(spans).filter(({ to }) => to < 0 || room-- > 0)) {
+    const { seen = false, seenMs = Math.max(landsAt(hop.to) ?? 0, now.hops.get(hop.from)?.seenMs ?? 0) } = known.get(hop.to) ?? {};
+    now.hops.set(hop.to, { ...hop, seen, seenMs });
   }
+  now.deepest = d3.max(now.hops.values(), hop => hop.to < 0 ? 1 : hop.hop);
 }
 
 /** Draws the text and the curve of deliveries over time. */
@@ -235,6 +229,7 @@ function draw() {
   const deepest = d3.max(come.toSorted((one, other) => one.atNs - other.atNs).slice(0, count), hop => hop.hop);
   $('spread-text').textContent = `“${item.text.slice(0, 60)}” has reached ${count} of ${item.of}`
     + (whole ? ` after ${millis(times.at(-1))}, over ${deepest === 1 ? 'one hop' : `up to ${deepest} hops`}${come.some(hop => hop.unsure) ? ' (not all paths were observed)' : ''}` : '');
+  $('spread-conditions').textContent = conditionsOf(item);
   $('spread-curve').replaceChildren(curve(times, item.of, d3.max(reached.slice(0, live.items.get(item.id)?.delivered), after) ?? 0));
 }
 

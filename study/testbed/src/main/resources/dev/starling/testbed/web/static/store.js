@@ -1,20 +1,23 @@
 // The page's state of the testbed, and its change listeners.
+import { isTimeCommand } from './run.js';
 
 const listeners = [];
 
 const CONTROLS_MAX = 400;
+/** The first event has at most this many rows about earlier commands. With fewer, it has all of them. */
+const ASKED_ROWS_MAX = 120;
 
 /** The present state. */
 export const live = {
-  run: {}, forms: [], clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, sinceNs: 0, generation: -1,
+  run: {}, clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, sinceNs: 0, generation: -1,
   peers: new Map(), links: new Map(), seeds: new Map(), seedLinks: [], proxied: [], cut: [], parts: new Map(), cutPairs: new Set(),
   traffic: [], lost: {}, drops: {}, items: new Map(), summary: {}, series: [], missed: 0, next: 0,
   conditions: { topology: '', loss: 0 }, missing: new Map(), dead: new Map(),
-  former: new Map(), firstTopology: '', controls: [],
+  former: new Map(), firstConditions: {}, controls: [], controlsSinceNs: 0,
 };
 
 /** The displayed state, present or past, and the user's selection. */
-export const store = { ...live, past: false, ended: false, a: 0, b: 1, message: null, snapshot: null };
+export const store = { ...live, past: false, a: 0, b: 1, message: null, snapshot: null };
 
 export const linkKey = (one, other) => one < other ? `${one} ${other}` : `${other} ${one}`;
 
@@ -39,9 +42,9 @@ export function take(event) {
     live.former.clear();
     live.controls = [];
     live.run = event.run;
-    live.firstTopology = event.run.topology;
+    live.firstConditions = { ...event.run };
+    live.controlsSinceNs = event.asked.length < ASKED_ROWS_MAX ? 0 : event.asked[0][0];
     store.past = false;
-    live.forms = event.forms;
     live.generation = event.generation;
     ['all', 'peers', 'links', 'items'].forEach(word => what.add(word));
   }
@@ -57,12 +60,12 @@ export function take(event) {
   takeLinks(event, what);
   takeCut(event, what);
   for (const row of event.items ?? []) {
-    const [id, from, text, publishedNs, delivered, of, p50, p95, max, later, last] = row;
+    const [id, from, text, publishedNs, delivered, of, p50, p95, max, later, last, peers] = row;
     if (!live.items.has(id)) {
       what.add('published');
     }
     live.items.delete(id);
-    live.items.set(id, { id, from, text, publishedNs, delivered, of, p50, p95, max, later, last });
+    live.items.set(id, { id, from, text, publishedNs, delivered, of, p50, p95, max, later, last, peers });
     what.add('items');
   }
   while (live.items.size > 64) {
@@ -122,9 +125,6 @@ function takeLinks(event, what) {
   }
 }
 
-/** Returns whether a command only controls time, and so leaves the network as it is. */
-export const isTimeCommand = command => /^(pause|resume|step|speed)\b/.test(command);
-
 /** Returns the latest accepted command that acted on the network, if any. */
 export const lastAction = () => live.controls.findLast(({ ok, command }) => ok && !isTimeCommand(command));
 
@@ -146,7 +146,9 @@ function takeControls(event) {
       }
     }
   }
-  live.controls.splice(0, live.controls.length - CONTROLS_MAX);
+  if (live.controls.splice(0, live.controls.length - CONTROLS_MAX).length) {
+    live.controlsSinceNs = live.controls[0].timeNs;
+  }
 }
 
 function takeCut(event, what) {

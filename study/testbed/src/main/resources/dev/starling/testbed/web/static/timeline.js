@@ -1,242 +1,190 @@
-// The timeline below all views, for seeking, replaying at any speed, and showing when commands ran.
-import { store, live, newest, onChange, seconds } from './store.js';
+// The timeline below a panel, for seeking, replaying at any speed, and showing when commands ran. All times are in nanoseconds.
+//
+// A panel provides its history as a source with the following functions.
+// - nowNs(), range(): Return the present time, and the range that could be shown.
+// - prepare(), known(): Read and freeze the history, and return the range that has been read, or null.
+// - show(timeNs, keepsSelection): Shows an earlier time, or the present for null.
+// - marks(): Returns {timeNs, text, colour, shape, select} for each event of note.
+// - replayLatest(): Starts the replay that the play button offers in the present.
+// - glide(timeNs): Optionally moves only the animations, which is cheaper than `show`.
+// - advance(timeNs, wallNs, speed): Optionally returns the time that a replay reaches, so that it can pass idle periods quickly.
 import { look, looked } from './api.js';
-import { prepare, known, travel, returnToNow } from './past.js';
-import { colour } from './colours.js';
-import { choose, hops } from './spread.js';
+import { $, fill, onClick, svgElement, until } from './parts.js';
+import { rememberControls } from './storage.js';
+import { seconds } from './units.js';
 
-const $ = id => document.getElementById(id);
 const slider = $('tl-at');
 const AT_ONCE_MS = 90; // The interval at which views are updated during playback. Animations are drawn in every frame.
-const WATCHED_S = 6; // The target duration of a message's replay.
-const BEFORE_NS = 2e6;
-const FAULTS = /^(kill|cut|partition|loss|latency)\b/;
-const HEALING = /^(heal|add|topology)\b|^loss 0(\.0*)?%?$/;
+const WATCHED_NS = 6e9; // The target duration of a replay.
+const SAME_NS = 3e6; // A mark that is this close counts as the displayed one.
+const SHAPES = { message: 'M-5 3H5L0 13Z', command: 'M-1.5 1H1.5V15H-1.5Z', tick: 'M-.5 9H.5V15H-.5Z' };
+const listeners = [];
+let source = null;
+let pastNs = null; // The displayed time, or null for the present.
+let wantedNs = null; // The time to show once the history has been read.
 let playing = null; // {wallMs, untilNs}
-let toldMs = 0;
-let wanted = null; // The time to show once the log has been read.
-let drawnKey = '';
-let opened = false; // Whether the time from the URL has been applied.
+let shownMs = 0;
 
-/** The end of the timeline, which grows with the run and is frozen while an earlier time is shown. */
-const end = () => store.past && known() ? known()[1] : live.timeNs;
+export const isPast = () => pastNs !== null;
+export const isPlaying = () => playing !== null;
+export const shownNs = () => pastNs ?? source?.nowNs() ?? 0;
 
-/** The start of the timeline. Data that the page has read remains after the testbed discards it. */
-const start = () => store.past && known() ? known()[0] : live.sinceNs;
+/** Registers a callback that receives the displayed time, which is Infinity for the present. */
+export const onMove = listener => listeners.push(listener);
 
-/** Shows a time, after reading the log up to it if necessary. */
-export async function goTo(timeNs, keepMessage = false) {
-  wanted = timeNs;
-  if (!store.past || timeNs > end()) {
+/** The range grows with the run, and is frozen while an earlier time is shown. */
+const range = () => isPast() && source.known() || source.range();
+const speed = () => Number($('tl-speed').value);
+const remember = () => look({ time: isPast() ? (pastNs / 1e9).toFixed(9) : null });
+
+export function use(history) {
+  source = history;
+  $('timeline').hidden = false;
+  rememberControls('tl-speed');
+  requestAnimationFrame(frame);
+}
+
+/** Shows a time, after reading the history up to it if necessary. */
+export async function goTo(timeNs, keepsSelection = false) {
+  wantedNs = timeNs;
+  playing = null;
+  if (!isPast() || timeNs > range()[1]) {
     $('tl-time').textContent = 'reading …';
-    try {
-      await prepare();
-    } catch {
-      // The data read earlier can still be shown.
-    }
-    if (wanted === null || !known()) {
-      show();
-      return;
-    }
+    await source.prepare();
   }
-  at(wanted, keepMessage);
-  remember();
-}
-
-function at(timeNs, keepMessage = false) {
-  const [first, last] = known();
-  const time = Math.max(first, Math.min(last, timeNs));
-  travel(time);
-  toldMs = performance.now();
-  if (!keepMessage) {
-    follow(time);
-  }
-  show();
-}
-
-let playedAgain = null; // The replayed message, which is shown from shortly before its publication.
-
-/** Selects the message that was spreading at a time, unless the selected one was spreading too. */
-function follow(timeNs) {
-  if (store.snapshot) {
-    return;
-  }
-  const chosen = live.items.get(store.message);
-  const leadNs = store.message === playedAgain ? BEFORE_NS : 0;
-  if (chosen && chosen.publishedNs - leadNs <= timeNs && timeNs <= chosen.publishedNs + (chosen.max ?? 0) * 1e6 + 2e9) {
-    return;
-  }
-  const latest = [...store.items.values()].filter(item => timeNs - item.publishedNs < 20e9).reduce((best, item) => best && best.publishedNs > item.publishedNs ? best : item, null);
-  if (latest) {
-    choose(latest.id);
-  }
-}
-
-/** Returns to the live view. */
-export function now() {
-  wanted = playing = null;
-  if (store.past) {
-    returnToNow();
-    look({ time: null });
-  }
-  show();
-}
-
-export function play() {
-  if (playing) {
-    playing = null;
-    document.body.classList.remove('playing');
-    // During playback, counts and texts are updated only periodically, so update them now.
-    at(store.timeNs);
+  if (wantedNs !== null && source.known()) {
+    at(wantedNs, keepsSelection);
     remember();
-    show();
-    return;
   }
-  if (store.past) {
-    begin();
-  } else {
-    const item = live.items.get(store.message) ?? newest(live.items);
-    item && item.publishedNs >= live.sinceNs ? again(item) : goTo(Math.max(live.sinceNs, live.timeNs - 10e9)).then(begin);
+  update();
+}
+
+function at(timeNs, keepsSelection = false) {
+  const [first, last] = source.known();
+  pastNs = Math.max(first, Math.min(last, timeNs));
+  shownMs = performance.now();
+  source.show(pastNs, keepsSelection);
+  update();
+}
+
+export function returnToNow() {
+  wantedNs = playing = null;
+  if (isPast()) {
+    pastNs = null;
+    source.show(null);
+    remember();
   }
+  update();
+}
+
+/** Returns to the present because another run has started. */
+export function reset() {
+  pastNs = wantedNs = playing = null;
+  update();
+}
+
+/** Goes to the time from the URL, if the history has it. */
+export function open(keepsSelection) {
+  const timeNs = Math.round(Number(looked.time) * 1e9);
+  const [first, last] = source.range();
+  looked.time && timeNs >= first && timeNs <= last ? goTo(timeNs, keepsSelection) : remember();
 }
 
 function begin(untilNs = Infinity) {
-  if (store.past) {
-    playing = { wallMs: performance.now(), untilNs };
-    show();
-  }
+  playing = isPast() ? { wallMs: performance.now(), untilNs } : null;
+  update();
 }
 
-/** Selects the speed at which a duration takes a few seconds, and returns the exact speed for that. */
-function slowDown(durationNs) {
-  const slow = durationNs / 1e9 / WATCHED_S;
-  const speeds = [...$('tl-speed').options].map(option => Number(option.value));
-  $('tl-speed').value = String(speeds.reduce((best, speed) => Math.abs(Math.log(speed / slow)) < Math.abs(Math.log(best / slow)) ? speed : best));
-  return slow;
-}
-
-/** Replays a range of time in slow motion, followed by the live view. It returns when the replay ends or is stopped. */
-export async function replay(fromNs, untilNs) {
-  slowDown(Math.max(1, untilNs - fromNs));
-  playing = null;
+/** Replays from a time, at the speed at which a duration takes a few seconds. It returns when the replay ends or is stopped. */
+export async function replay(fromNs, durationNs, untilNs) {
+  const error = each => Math.abs(Math.log(each * WATCHED_NS / Math.max(1, durationNs)));
+  $('tl-speed').value = [...$('tl-speed').options].map(option => option.value).reduce((best, each) => error(each) < error(best) ? each : best);
   await goTo(fromNs, true);
   begin(untilNs);
-  for (const mine = playing; mine && playing === mine;) {
-    await new Promise(resolve => setTimeout(resolve, 100));
-  }
+  const mine = playing;
+  await until(() => !mine || playing !== mine);
 }
 
-/** Replays a message in slow motion, since on real sockets it takes only milliseconds. With {@code once}, the live view follows. */
-export async function again(item, once = false) {
-  playedAgain = item.id;
-  choose(item.id);
-  const slow = slowDown((item.max ?? 100) * 1e6);
-  playing = null;
-  await goTo(item.publishedNs - BEFORE_NS * Math.min(1, slow * 10), true);
-  begin(once ? item.publishedNs + 1.1e6 * (item.max ?? 0) : Infinity);
+function play() {
+  // During playback, counts and texts are updated only periodically, so stopping shows the time again.
+  return playing ? goTo(pastNs) : isPast() ? begin() : source.replayLatest();
 }
 
 function frame(wallMs) {
-  if (playing && !store.past) {
-    playing = null;
-  }
   if (playing) {
-    const passed = Math.max(0, wallMs - playing.wallMs) * 1e6 * Number($('tl-speed').value);
+    const wallNs = Math.max(0, wallMs - playing.wallMs) * 1e6;
+    const timeNs = source.advance?.(pastNs, wallNs, speed()) ?? pastNs + wallNs * speed();
     playing.wallMs = Math.max(wallMs, playing.wallMs);
-    const time = store.timeNs + passed;
-    if (time >= Math.min(end(), playing.untilNs)) {
-      now();
-    } else if (wallMs - toldMs > AT_ONCE_MS) {
-      at(time);
+    if (timeNs >= Math.min(range()[1], playing.untilNs)) {
+      returnToNow();
+    } else if (!source.glide || wallMs - shownMs > AT_ONCE_MS) {
+      at(timeNs);
     } else {
-      store.timeNs = time;
-      say();
+      source.glide(pastNs = timeNs);
+      showTime();
     }
   }
   requestAnimationFrame(frame);
 }
 
-// ---- marks
-
-/** Returns the commands and publications with their start times. */
-function marks() {
-  const asked = live.controls.filter(control => control.ok && !/^(publish|step|speed|pause|resume)\b/.test(control.command))
-    .map(({ timeNs, command }) => ({ timeNs, text: command, colour: HEALING.test(command) ? 'good' : FAULTS.test(command) ? 'bad' : 'dim' }));
-  const published = [...live.items.values()].map(item => ({ timeNs: item.publishedNs, text: `publish ${item.from} ${item.text}`, colour: 'warm', item }));
-  return [...asked, ...published].filter(mark => mark.timeNs >= start()).sort((a, b) => a.timeNs - b.timeNs);
-}
-
-/** Goes to the previous or next mark. */
-export function jump(direction) {
-  const all = marks();
-  const time = store.timeNs;
-  const near = direction < 0 ? all.findLast(mark => mark.timeNs < time - BEFORE_NS * 1.5) : all.find(mark => mark.timeNs > time + BEFORE_NS * 1.5);
-  if (near) {
-    visit(near);
-  } else if (direction > 0) {
-    now();
-  }
-}
+export const marks = () => source.marks().filter(mark => mark.timeNs >= range()[0]).sort((one, other) => one.timeNs - other.timeNs);
 
 function visit(mark) {
-  playing = null;
-  if (mark.item) {
-    choose(mark.item.id);
-  }
+  mark.select?.();
   goTo(mark.timeNs);
 }
 
-const remember = () => look({ time: store.past ? (store.timeNs / 1e9).toFixed(9) : null });
+function jump(direction) {
+  const near = direction < 0 ? marks().findLast(mark => mark.timeNs < shownNs() - SAME_NS) : marks().find(mark => mark.timeNs > shownNs() + SAME_NS);
+  near ? visit(near) : direction > 0 && returnToNow();
+}
 
 function drawMarks() {
-  const box = $('tl-marks');
-  const width = box.clientWidth;
+  const width = $('tl-marks').clientWidth;
+  const [first, last] = range();
   const all = marks();
-  const span = Math.max(1, end() - start());
-  const key = `${width} ${all.length} ${Math.round(span / 2e8)} ${document.documentElement.dataset.theme}`;
-  if (key === drawnKey || !width) {
-    return;
+  fill($('tl-marks'), [width, all.length, all.at(-1)?.timeNs, Math.round((last - first) / 2e8)], () => {
+    const svg = svgElement('svg', { width: '100%', height: 16 });
+    // The small marks are drawn first, so that the large ones are on top.
+    for (const mark of all.toSorted((one, other) => (other.shape === 'tick') - (one.shape === 'tick'))) {
+      const x = 9 + (width - 18) * Math.min(1, (mark.timeNs - first) / Math.max(1, last - first));
+      const path = svgElement('path', { d: SHAPES[mark.shape], fill: `var(--${mark.colour})`, transform: `translate(${x} 0)` }, svg);
+      svgElement('title', {}, path, `${seconds(mark.timeNs)} ${mark.text}`);
+      path.addEventListener('click', () => visit(mark));
+    }
+    return [svg];
+  });
+}
+
+function showTime() {
+  const [first, last] = range();
+  $('time').textContent = seconds(shownNs());
+  $('tl-time').textContent = slider.ariaValueText = isPast() ? seconds(pastNs) : 'now';
+  slider.value = String(isPast() ? (pastNs - first) / Math.max(1, last - first) : 1);
+}
+
+/** Shows the state of the timeline. A panel calls it when its history has grown. */
+export function update() {
+  if (source) {
+    showTime();
+    document.body.classList.toggle('past', isPast());
+    $('tl-now').disabled = !isPast();
+    fill($('tl-play'), playing ? '❚❚' : '▶');
+    $('tl-play').ariaLabel = playing ? 'Pause the replay' : 'Replay';
+    drawMarks();
+    listeners.forEach(listener => listener(pastNs ?? Infinity));
   }
-  drawnKey = key;
-  const svg = d3.select(box).selectAll('svg').data([0]).join('svg').attr('width', width).attr('height', 16);
-  svg.selectAll('path').data(all).join('path')
-    .attr('d', mark => mark.item ? 'M-5 3H5L0 13Z' : 'M-1.5 1H1.5V15H-1.5Z').attr('fill', mark => colour(mark.colour))
-    .attr('transform', mark => `translate(${9 + (width - 18) * (mark.timeNs - start()) / span} 0)`)
-    .on('click', (event, mark) => visit(mark))
-    .selectAll('title').data(mark => [mark]).join('title').text(mark => `${seconds(mark.timeNs)} ${mark.text}`);
 }
 
-// ---- the bar
-
-function say() {
-  const time = store.timeNs;
-  $('tl-time').textContent = store.past ? seconds(time) : 'now';
-  $('time').textContent = seconds(time);
-  slider.value = String((time - start()) / Math.max(1, end() - start()));
-  slider.setAttribute('aria-valuetext', store.past ? seconds(time) : 'now');
-}
-
-function show() {
-  say();
-  document.body.classList.toggle('past', store.past);
-  document.body.classList.toggle('playing', playing !== null);
-  $('tl-now').disabled = !store.past;
-  $('tl-play').textContent = playing ? '❚❚' : '▶';
-  $('tl-play').setAttribute('aria-label', playing ? 'Pause the replay' : 'Replay');
-  drawMarks();
-}
+export const keys = () => source ? [
+  ['v', 'replay, or stop the replay', play], ['e', 'return to the present', returnToNow], ['[', 'go to the previous mark', () => jump(-1)], [']', 'go to the next mark', () => jump(1)],
+] : [];
 
 slider.addEventListener('input', () => {
+  const [first, last] = range();
+  const timeNs = first + Number(slider.value) * (last - first);
   playing = null;
-  const share = Number(slider.value);
-  const time = start() + share * (end() - start());
-  if (share > .998) {
-    now();
-  } else if (store.past) {
-    at(time);
-  } else {
-    goTo(time);
-  }
+  Number(slider.value) > .998 ? returnToNow() : isPast() ? at(timeNs) : goTo(timeNs);
 });
 slider.addEventListener('change', remember);
 slider.addEventListener('keydown', event => {
@@ -244,40 +192,8 @@ slider.addEventListener('keydown', event => {
   const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
   if (step) {
     event.preventDefault();
-    playing = null;
-    goTo(store.timeNs + step * 1e8 * Number($('tl-speed').value));
+    goTo(Math.min(shownNs(), range()[1]) + step * 1e8 * speed());
   }
 });
-$('tl-play').addEventListener('click', play);
-$('tl-now').addEventListener('click', now);
-
-/** Goes to the time from the URL. */
-export function open() {
-  const time = Math.round(Number(looked.time) * 1e9);
-  opened = true;
-  if (looked.time && time >= live.sinceNs && time <= live.timeNs) {
-    goTo(time, Boolean(looked.trace));
-  } else if (looked.time) {
-    look({ time: null });
-  }
-}
-
-/** Returns the drawn state, for tests. */
-export const drawn = () => ({ marks: marks().map(({ timeNs, text }) => ({ timeNs, text })), hops: hops(), playing: playing !== null });
-
-onChange(what => {
-  if (what.has('all')) {
-    playing = wanted = null;
-    opened = false;
-    drawnKey = '';
-    show();
-  } else if (!store.past) {
-    if (opened && looked.time && wanted === null) {
-      look({ time: null }); // A command has returned the page to the present.
-    }
-    show();
-  } else if (what.has('live') || what.has('theme')) {
-    drawMarks();
-  }
-});
-requestAnimationFrame(frame);
+onClick({ 'tl-play': play, 'tl-now': returnToNow });
+new ResizeObserver(update).observe($('tl-marks'));

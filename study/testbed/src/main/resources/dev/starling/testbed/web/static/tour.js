@@ -1,6 +1,6 @@
 // A six-step tour for new users.
+import { $, onClick } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const STEPS = [
   ['network', 'A live network', 'Each circle is a peer with its own keys, and each line is a link. Moving dots are messages. Point at a peer for a summary, or click it for details.'],
   ['controls', 'Run a command', 'Choose peers A and B, then ping, publish or take a snapshot. Every button runs a command that you can also type in the testbed’s terminal.'],
@@ -36,26 +36,19 @@ function show() {
 
 export function startTour() {
   step = 0;
-  document.getElementById('tab-network').click();
+  $('tab-network').click();
   show();
 }
 
-export function endTour() {
+function endTour() {
   marked?.classList.remove('toured');
   $('tour-step').hidden = $('tour-shade').hidden = true;
 }
 
-export const touring = () => !$('tour-step').hidden;
-
-$('tour-next').addEventListener('click', () => {
-  if (++step === STEPS.length) {
-    endTour();
-  } else {
-    show();
-  }
-});
 document.addEventListener('keydown', event => {
-  if (event.key === 'Tab' && touring()) {
+  if (event.key === 'Escape') {
+    endTour();
+  } else if (event.key === 'Tab' && !$('tour-step').hidden) {
     // Trap the focus until the tour ends.
     event.preventDefault();
     const buttons = [...$('tour-step').querySelectorAll('button:enabled')];
@@ -63,7 +56,4 @@ document.addEventListener('keydown', event => {
     buttons.at(index % buttons.length).focus();
   }
 });
-$('tour-back').addEventListener('click', () => { step = Math.max(0, step - 1); show(); });
-$('tour-end').addEventListener('click', endTour);
-$('tour-shade').addEventListener('click', endTour);
-$('tour').addEventListener('click', startTour);
+onClick({ tour: startTour, 'tour-next': () => ++step === STEPS.length ? endTour() : show(), 'tour-back': () => { step--; show(); }, 'tour-end': endTour, 'tour-shade': endTour });

@@ -6,8 +6,8 @@ import { peerColour } from './colours.js';
 import { table, element, counted } from './tables.js';
 import { analyse, propagationTree } from './trace-model.js';
 import { TraceView } from './trace-view.js';
+import { $, button } from './parts.js';
 
-const $ = id => document.getElementById(id);
 const TREE_MAX = 500;
 const LISTED_MAX = 200; // The most that the API returns.
 /** Frequent background traces, which are folded into one entry per name. */
@@ -119,15 +119,11 @@ function list(traces, folded) {
 
 function lines(traces) {
   return traces.map(([id, , startNs, durationNs, spans, peers, title]) => {
-    const button = element('button', title);
-    button.type = 'button';
-    button.dataset.trace = id;
-    button.title = 'Trace ' + id;
-    button.setAttribute('aria-pressed', String(id === chosen));
-    button.prepend(element('time', seconds(startNs)));
-    button.append(element('small', isUnderWay(startNs, durationNs) ? 'in progress' : `${millis(durationNs / 1e6)} · ${counted(spans, 'span')} · ${counted(peers, 'node')}`));
-    button.addEventListener('click', () => choose(id));
-    return button;
+    const made = button(title, () => choose(id), { title: 'Trace ' + id, ariaPressed: String(id === chosen) });
+    made.dataset.trace = id;
+    made.prepend(element('time', seconds(startNs)));
+    made.append(element('small', isUnderWay(startNs, durationNs) ? 'in progress' : `${millis(durationNs / 1e6)} · ${counted(spans, 'span')} · ${counted(peers, 'node')}`));
+    return made;
   });
 }
 

@@ -1,7 +1,7 @@
 // Maps each peer to a legend label and its colour.
 import { store, health, natLabel, onChange, changed } from './store.js';
 import { colour, hopColour } from './colours.js';
-import { hopOf, isFollowing, stop } from './spread.js';
+import { deepestHop, hopOf, isFollowing, stop } from './spread.js';
 import { snapshotWord } from './snapshot-scene.js';
 
 const COLOURS = {
@@ -53,5 +53,5 @@ export function wordOf(node) {
 
 export function colourOf(word) {
   const [, series, number] = /^(hop|partition) (\d+)/.exec(word) ?? [];
-  return series === 'hop' ? hopColour(Number(number)) : colour(series ? PARTS[(number - 1) % PARTS.length] : COLOURS[word] ?? 'faint');
+  return series === 'hop' ? hopColour(Number(number), deepestHop()) : colour(series ? PARTS[(number - 1) % PARTS.length] : COLOURS[word] ?? 'faint');
 }

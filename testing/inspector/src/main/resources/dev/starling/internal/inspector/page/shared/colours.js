@@ -39,16 +39,21 @@ export const kindShape = kind => KINDS[kind]?.[2] ?? 'round';
 /** Returns a peer's colour in traces. Consecutive numbers get distant hues, and none gets red, which marks failures. */
 export const peerColour = number => `hsl(${Math.round(25 + ((number * .618034 + .48) % 1 + 1) % 1 * 305)}, 62%, ${colour('peer-lightness')})`;
 
-/** The hop colours repeat after this many hops, so adjacent hops always differ. */
 const HOP_COLOURS = 7;
 
-export const hopColour = hop => colour('hop-' + ((Math.max(1, hop) - 1) % HOP_COLOURS + 1));
+const hopsPerColour = deepest => Math.ceil(Math.max(1, deepest) / HOP_COLOURS);
 
-/** Groups hops by colour for a legend, with names such as "hop 1, 8, 15". */
-export function hopsAlike(hops) {
-  const sorted = [...new Set(hops)].sort((one, other) => one - other);
-  return [...Map.groupBy(sorted, hopColour)].map(([style, alike]) => ({ style, alike, name: `hop ${alike.slice(0, 3).join(', ')}${alike.length > 3 ? ', …' : ''}` }));
+/** Returns a hop's colour. If a path has more hops than there are colours, consecutive hops share one. */
+export const hopColour = (hop, deepest = hop) => colour('hop-' + Math.min(HOP_COLOURS, Math.ceil(Math.max(1, hop) / hopsPerColour(deepest))));
+
+/** Returns the legend entry of a hop, with a name such as "hop 2" or "hops 4–6". */
+export function hopBand(hop, deepest) {
+  const first = hop - (hop - 1) % hopsPerColour(deepest);
+  const last = Math.min(deepest, first + hopsPerColour(deepest) - 1);
+  return { name: last > first ? `hops ${first}–${last}` : `hop ${first}`, style: hopColour(hop, deepest) };
 }
+
+export const hopBands = deepest => Array.from({ length: Math.ceil(deepest / hopsPerColour(deepest)) }, (none, index) => hopBand(index * hopsPerColour(deepest) + 1, deepest));
 
 /** Returns the selected theme, or else the system's preference. */
 export function theme() {
