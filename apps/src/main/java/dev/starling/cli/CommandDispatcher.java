@@ -65,7 +65,10 @@ final class CommandDispatcher {
             return ExitCode.DONE;
         } catch (StopSignal.Stopped stopped) {
             return stopped.exitCode();
-        } catch (CommandFailed | PeerException e) {
+        } catch (CommandFailed e) {
+            failure(String.valueOf(e.getMessage()));
+            return e.exitCode();
+        } catch (PeerException e) {
             return failure(String.valueOf(e.getMessage()));
         } catch (OutOfMemoryError tooMuch) {
             return failure(

@@ -344,7 +344,6 @@ class NonsenseValuesTest {
                 Stream.of(
                                 "--topology ring",
                                 "--transport tcp",
-                                "--record f",
                                 "--trace f",
                                 "--otlp http://x",
                                 "--zipkin http://x",

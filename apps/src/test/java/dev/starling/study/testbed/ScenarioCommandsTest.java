@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -271,5 +272,31 @@ class ScenarioCommandsTest {
         assertThat(result.err())
                 .contains(
                         "on real sockets can have at most 1000 peers, not 10000; add --simulated, which allows 10000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "testbed --overlay plumtree --peers 6 --simulated --rounds 3 --kill 2 --kill-at 2",
+                "testbed run lesson-tree"
+            })
+    void overlays_and_demonstrations_replay_exactly(String command) {
+        Path file = folder.resolve("run.jsonl");
+        Result recorded = new Cli()
+                .call(Stream.concat(Stream.of(command.split(" ", -1)), Stream.of("--record", file.toString()))
+                        .toArray(String[]::new));
+        assertThat(recorded.exitCode()).as(recorded.err()).isZero();
+
+        Result again = new Cli().call("testbed", "replay", file.toString(), "--json");
+
+        assertThat(again.lines().getLast()).as(again.err()).contains("\"exact\":true");
+    }
+
+    @Test
+    void a_network_that_exceeds_the_heap_is_refused_at_once() {
+        Result result = new Cli().call("testbed", "--simulated", "--peers", "10000", "--topology", "full");
+
+        assertThat(result.exitCode()).isEqualTo(3);
+        assertThat(result.err()).contains("MiB of memory for its 49995000 links", "the topology random:3");
     }
 }

@@ -11,6 +11,9 @@ public final class ExitCode {
     public static final int FAILED = 1;
     /** The command line is invalid. */
     public static final int USAGE = 2;
+    /** The heap is too small. The JVM exits with the same code when it runs out of memory. */
+    public static final int OUT_OF_MEMORY = 3;
+
     /** Added to a signal's number after an orderly shutdown by that signal. */
     public static final int SIGNAL = 128;
 

@@ -62,7 +62,9 @@ final class TestbedRunner {
         try {
             setup.requireFeasible();
         } catch (IllegalArgumentException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()));
+            throw new CommandFailed(
+                    String.valueOf(e.getMessage()),
+                    e instanceof Setup.HeapTooSmall ? ExitCode.OUT_OF_MEMORY : ExitCode.FAILED);
         }
     }
 

@@ -113,15 +113,21 @@ public record PeersProtocol(MainJob.Transport transport, Topology topology, Dura
     /** Refuses a topology that this protocol or this process cannot hold. */
     void requireFeasible(Topology wanted, int peers, boolean simulated) {
         Optional<String> obstacle = obstacle(wanted, peers, simulated);
-        if (obstacle.isPresent()) {
-            int fewer = peers;
-            while (fewer > 2 && obstacle(topologyFor(fewer), fewer, simulated).isPresent()) {
-                fewer = fewer * 9 / 10;
-            }
-            throw new IllegalArgumentException(
-                    "a testbed of " + peers + " peers in the topology " + wanted + " " + obstacle.get() + " use "
-                            + (fewer == peers ? "" : fewer + " peers in ") + "the topology " + topologyFor(fewer));
+        Optional<String> shortage = memoryShortage(wanted, peers);
+        if (obstacle.isEmpty() && shortage.isEmpty()) {
+            return;
         }
+        // The estimate of the memory is a lower bound, so the advice leaves room for twice as many peers.
+        int fewer = peers;
+        while (fewer > 2
+                && (obstacle(topologyFor(fewer), fewer, simulated).isPresent()
+                        || memoryShortage(topologyFor(fewer), 2 * fewer).isPresent())) {
+            fewer = fewer * 9 / 10;
+        }
+        String message = "a testbed of " + peers + " peers in the topology " + wanted + " "
+                + obstacle.or(() -> shortage).orElseThrow() + " use " + (fewer == peers ? "" : fewer + " peers in ")
+                + "the topology " + topologyFor(fewer);
+        throw obstacle.isPresent() ? new IllegalArgumentException(message) : new Setup.HeapTooSmall(message);
     }
 
     /** Returns the reason why a network cannot work, up to the advice to use a smaller one. */
@@ -139,6 +145,11 @@ public record PeersProtocol(MainJob.Transport transport, Topology topology, Dura
             return Optional.of("needs about " + files + " open files, and this process may have "
                     + unix.getMaxFileDescriptorCount() + "; allow more with ulimit -n " + files + ", or");
         }
+        return Optional.empty();
+    }
+
+    private Optional<String> memoryShortage(Topology wanted, int peers) {
+        long links = wanted.linkCount(peers);
         long mebibytes = heapKibibytes(peers, links) >> 10;
         long available = Runtime.getRuntime().maxMemory() >> 20;
         return mebibytes > available

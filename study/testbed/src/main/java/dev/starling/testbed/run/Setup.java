@@ -24,6 +24,15 @@ public record Setup(Protocol protocol, int peers, long seed, boolean simulated, 
         public static final Links DEFAULT = new Links(Duration.ofMillis(20), Duration.ofMillis(120), 0, "none", 0);
     }
 
+    /** The refusal of a run that this process has too little memory for. */
+    public static final class HeapTooSmall extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        public HeapTooSmall(String message) {
+            super(message);
+        }
+    }
+
     private static final int QUEUE_BYTES = 262_144;
 
     /** Creates a setup with the default links, which traces everything. */
