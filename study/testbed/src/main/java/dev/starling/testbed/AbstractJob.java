@@ -2,6 +2,7 @@ package dev.starling.testbed;
 
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
+import dev.starling.testbed.observe.Deliveries;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The part of {@link MainJob} that is the same for all transports. */
 abstract sealed class AbstractJob<M extends JobMember> implements MainJob permits SrpJob, StreamJob {
     static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    /** The interval at which a job checks a condition that it waits for. */
+    static final Duration STEP = Duration.ofMillis(50);
 
     final World world;
     final JobClock clock;
@@ -29,6 +32,7 @@ abstract sealed class AbstractJob<M extends JobMember> implements MainJob permit
     final JobNetwork net;
     final JobTraces traces;
     final JobStats counts;
+    private final Deliveries deliveries = new Deliveries();
     final LinkPlan plan = new LinkPlan();
     volatile boolean snapshots;
     final AtomicInteger nextNumber = new AtomicInteger();
@@ -41,8 +45,8 @@ abstract sealed class AbstractJob<M extends JobMember> implements MainJob permit
         this.traces = traces;
         this.channelsMax = channelsMax;
         clock = new JobClock(world);
-        counts = new JobStats(traces, clock);
-        net = new JobNetwork(world, watch);
+        counts = new JobStats(traces, clock, deliveries);
+        net = new JobNetwork(world, watch, deliveries);
         random = new SplittableRandom(settings.seed());
     }
 
@@ -107,6 +111,25 @@ abstract sealed class AbstractJob<M extends JobMember> implements MainJob permit
         return deliver(from, text).received();
     }
 
+    /** Waits until all running recipients have received an item, or no further one has within the timeout. */
+    Delivery awaitDelivery(String item) {
+        JobClock.Deadline deadline = clock.deadline(settings.patience());
+        while (true) {
+            Deliveries.Spread now = deliveries.spread(item).orElseThrow();
+            progress.at("delivering", now.received(), now.of());
+            deadline.progress(now.received());
+            if (now.received() == now.of() || deadline.hasPassed()) {
+                return new Delivery(now.received(), now.of());
+            }
+            world.sleep(STEP);
+        }
+    }
+
+    @Override
+    public Deliveries deliveries() {
+        return deliveries;
+    }
+
     @Override
     public Optional<SnapshotResult> snapshot(int initiator) {
         BankPeer bank = member(initiator).bank;
@@ -158,7 +181,7 @@ abstract sealed class AbstractJob<M extends JobMember> implements MainJob permit
         M member = member(number);
         members.remove(number);
         plan.left(number);
-        counts.left(number);
+        deliveries.left(number);
         member.close();
         net.left(number);
     }

@@ -15,6 +15,7 @@ import dev.starling.peer.World;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Cuts;
+import dev.starling.testbed.observe.Deliveries;
 import dev.starling.testbed.observe.Flights;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Watch;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class JobNetwork {
     private final World world;
     private final Watch watch;
+    private final Deliveries deliveries;
     private final Flights flights;
     private final BankTraffic bankTraffic = new BankTraffic();
     private final Cuts cuts = new Cuts();
@@ -47,7 +49,8 @@ final class JobNetwork {
     private final Map<Integer, Integer> bySite = new HashMap<>();
     private List<Topology.Edge> links = List.of();
 
-    JobNetwork(World world, Watch watch) {
+    JobNetwork(World world, Watch watch, Deliveries deliveries) {
+        this.deliveries = deliveries;
         this.world = world;
         this.watch = watch;
         flights = new Flights(watch);
@@ -101,6 +104,9 @@ final class JobNetwork {
         byId.put(peer.srpId(), number);
         if (world instanceof SimulatedWorld simulated) {
             bySite.put(SimulatorAccess.node(simulated, peer).site(), number);
+        }
+        if (number >= 0) {
+            deliveries.joined(number);
         }
         String id = peer.srpId().hex().substring(0, 16);
         watch.saw(new Observation.PeerUp(nowNs(), number, id, address, number < 0 ? "seed" : "peer"));
@@ -259,11 +265,15 @@ final class JobNetwork {
      * @param atNs the time of publication, which may be in the past if the item's name became known later
      */
     void published(int number, String item, String text, long atNs) {
-        watch.saw(new Observation.Published(atNs, number, item, text));
+        Observation.Published published = new Observation.Published(atNs, number, item, text);
+        deliveries.published(published);
+        watch.saw(published);
     }
 
     void delivered(int number, String item) {
-        watch.saw(new Observation.Delivered(nowNs(), number, item));
+        Observation.Delivered delivered = new Observation.Delivered(nowNs(), number, item);
+        deliveries.delivered(delivered);
+        watch.saw(delivered);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.starling.testbed;
 
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Deliveries;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
@@ -160,10 +161,10 @@ public sealed interface MainJob extends AutoCloseable permits AbstractJob {
     record Delivery(int received, int of) {}
 
     /** Publishes like {@link #publish}, and also returns the number of recipients. */
-    default Delivery deliver(int from, String text) {
-        int others = numbers().size() - 1;
-        return new Delivery(publish(from, text), others);
-    }
+    Delivery deliver(int from, String text);
+
+    /** Returns the record of who has received which message. */
+    Deliveries deliveries();
 
     /**
      * Takes a distributed snapshot of all peers that the initiator reaches, while they keep running. Returns empty if

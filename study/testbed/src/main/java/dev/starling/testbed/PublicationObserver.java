@@ -37,9 +37,11 @@ final class PublicationObserver implements SrpObserver {
 
     @Override
     public synchronized void srpEvent(SrpEvent event) {
-        if (event instanceof SrpEvent.Published(long token, List<Bytes> ids)
-                && requests.remove(token) instanceof Request request) {
-            net.published(number, JobNetwork.item(ids.getFirst()), request.text, request.timeNs);
+        if (event instanceof SrpEvent.Published(long token, List<Bytes> ids)) {
+            Request request = requests.remove(token);
+            if (request != null) {
+                net.published(number, JobNetwork.item(ids.getFirst()), request.text, request.timeNs);
+            }
         }
     }
 

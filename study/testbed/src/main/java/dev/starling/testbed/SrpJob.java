@@ -17,7 +17,6 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SrpJob extends AbstractJob<SrpJob.Member> {
     private static final int SEEDS = 2;
-    private static final Duration STEP = Duration.ofMillis(50);
 
     /** Ten thousand simulated peers that start together compute for a fraction of a second in this time. */
     private static final Duration SHORT_STEP = Duration.ofMillis(1);
@@ -207,7 +205,6 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
         PeerGroup cluster = peer.joinOpenGroup("testbed");
         Member member = new Member(number, peer, cluster, new Pinger(world, peer, cluster, Optional.of(traces)));
         cluster.subscribe(message -> {
-            counts.received(message.packetId(), number);
             member.received.incrementAndGet();
             net.delivered(number, JobNetwork.item(message.packetId()));
         });
@@ -319,14 +316,13 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
     public Delivery deliver(int from, String text) {
         Member source = member(from);
         clock.afterOverload(this::restoreLinks);
-        BitSet others = JobStats.others(from, members.keySet());
         Publication publication = source.publish(text);
         Bytes id = clock.await(publication.stored(), settings.patience())
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.TIMEOUT,
                         "peer " + from + " did not publish the message in time; "
                                 + clock.overload().orElse("try again")));
-        return counts.awaitReceivers(id, others, world, settings.patience(), progress);
+        return awaitDelivery(JobNetwork.item(id));
     }
 
     private void killSeed(int number) {

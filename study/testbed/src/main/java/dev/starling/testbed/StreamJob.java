@@ -15,7 +15,6 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +71,6 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
                 traced("hop", SpanRecord.Kind.CONSUMER, () -> {
                     // The run may end as soon as the last receipt is counted, so the span has to begin before that.
                     received.incrementAndGet();
-                    counts.received(Bytes.wrap(message), number);
                     net.delivered(number, item(message));
                     forward(message, Optional.of(stream.connection().remote()));
                 });
@@ -131,9 +129,6 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
 
         void publish(byte[] message) {
             seen.add(Bytes.wrap(message));
-            // Strip the leading sequence number.
-            String text = Bytes.wrap(message).text().split(" ", 2)[1];
-            net.published(number, item(message), text, net.nowNs());
             traced("publish", SpanRecord.Kind.PRODUCER, () -> forward(message, Optional.empty()));
         }
 
@@ -324,12 +319,12 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
     public Delivery deliver(int from, String text) {
         Member source = member(from);
         clock.afterOverload(this::restoreLinks);
-        BitSet others = JobStats.others(from, members.keySet());
         // The sequence number distinguishes two messages with the same text.
         byte[] message =
                 Bytes.utf8(publishedSoFar.incrementAndGet() + " " + text).toArray();
+        net.published(from, item(message), text, net.nowNs());
         world.spawn("publish from " + from, () -> source.publish(message));
-        return counts.awaitReceivers(Bytes.wrap(message), others, world, settings.patience(), progress);
+        return awaitDelivery(item(message));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.ObservationLog;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.List;
@@ -18,9 +19,9 @@ class MainJobSimulatedTest {
 
     @Test
     void the_main_job_runs_in_virtual_time_and_the_same_seed_gives_the_same_trace() {
-        String first = trace(7);
-        assertThat(trace(7)).isEqualTo(first);
-        assertThat(trace(8)).isNotEqualTo(first);
+        String first = trace(7, Watch.NONE);
+        assertThat(trace(7, new ObservationLog(1000))).as("with observation").isEqualTo(first);
+        assertThat(trace(8, Watch.NONE)).isNotEqualTo(first);
     }
 
     @Test
@@ -45,10 +46,10 @@ class MainJobSimulatedTest {
         assertThat(reasons).containsExactly("cut");
     }
 
-    private static String trace(long seed) {
+    private static String trace(long seed, Watch watch) {
         try (SimulatedWorld world =
                 SimulatedWorld.seeded(seed).latency(Duration.ofMillis(20), Duration.ofMillis(120))) {
-            try (MainJob job = MainJob.of(world, SETTINGS, Progress.NONE)) {
+            try (MainJob job = MainJob.of(world, SETTINGS, Progress.NONE, watch)) {
                 assertThat(job.start()).isTrue();
                 job.pingAround();
                 job.publish(0, "hello everybody");

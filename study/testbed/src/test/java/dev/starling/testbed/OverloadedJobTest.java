@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Deliveries;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -67,7 +68,7 @@ class OverloadedJobTest {
     @Test
     void a_machine_that_never_catches_up_ends_the_check_and_is_named_as_the_reason() {
         clock.start(() -> world.sleep(Duration.ofDays(1)));
-        JobStats stats = new JobStats(JobTraces.of(world, 1, 1, List.of()), clock);
+        JobStats stats = new JobStats(JobTraces.of(world, 1, 1, List.of()), clock, new Deliveries());
         AtomicInteger attempts = new AtomicInteger();
         stats.snapshot(2, () -> {
             attempts.incrementAndGet();

@@ -17,9 +17,9 @@ import java.util.function.ToDoubleFunction;
 public final class Checks {
     private static final Map<String, Function<String, Checker>> BY_NAME =
             Collections.unmodifiableMap(new TreeMap<>(Map.of(
-                    "coverage", text -> new CoverageChecker(share(text)),
-                    "once-only", text -> yes(text, new DuplicateDeliveryChecker()),
-                    "delivered-within", text -> new DeliveryTimeChecker(duration(text)),
+                    "coverage", text -> DeliveryChecks.coverage(share(text)),
+                    "once-only", text -> yes(text, DeliveryChecks::onceOnly),
+                    "delivered-within", text -> DeliveryChecks.within(duration(text)),
                     "causality", text -> yes(text, new CausalityChecker()),
                     "cuts-hold", text -> yes(text, new CutChecker()),
                     "parts", text -> exactly("parts", Ending::parts, text),

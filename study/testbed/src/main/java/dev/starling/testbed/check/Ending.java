@@ -2,6 +2,7 @@ package dev.starling.testbed.check;
 
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Deliveries;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +18,8 @@ import java.util.Set;
  * @param peers the numbers of the running peers
  * @param links the links between them
  */
-public record Ending(long timeNs, List<Integer> peers, List<Topology.Edge> links, MainJob.Summary summary) {
+public record Ending(
+        long timeNs, List<Integer> peers, List<Topology.Edge> links, MainJob.Summary summary, Deliveries deliveries) {
     /** Returns the number of connected components. An isolated peer counts as one. */
     int parts() {
         Map<Integer, List<Integer>> neighbours = new HashMap<>();

@@ -78,9 +78,8 @@ public record WorldRun(
         public synchronized void saw(Observation observation) {
             if (observation instanceof Observation.Published item) {
                 published.put(item.item(), item.timeNs());
-            } else if (observation instanceof Observation.Delivered item
-                    && published.get(item.item()) instanceof Long atNs) {
-                delaysNs.add(item.timeNs() - atNs);
+            } else if (observation instanceof Observation.Delivered item && published.containsKey(item.item())) {
+                delaysNs.add(item.timeNs() - published.get(item.item()));
             } else if (observation instanceof Observation.Received(long timeNs, Observation.Sent sent)
                     && !sent.item().isEmpty()
                     && sent.timeNs() < warmNs) {

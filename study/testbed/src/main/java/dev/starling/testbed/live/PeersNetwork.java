@@ -257,7 +257,8 @@ public final class PeersNetwork implements Network {
     @Override
     public Map<String, Verdict> verdicts() {
         MainJob.Picture picture = job.picture();
-        Ending ending = new Ending(world.elapsed().toNanos(), job.numbers(), picture.links(), picture.summary());
+        Ending ending = new Ending(
+                world.elapsed().toNanos(), job.numbers(), picture.links(), picture.summary(), job.deliveries());
         Map<String, Verdict> verdicts = new LinkedHashMap<>();
         synchronized (log) {
             checkers.forEach((name, checker) -> verdicts.put(name, checker.verdict(ending)));

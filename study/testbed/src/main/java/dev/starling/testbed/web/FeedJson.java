@@ -8,7 +8,9 @@ import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Conditions;
 import dev.starling.testbed.live.Overview;
+import dev.starling.testbed.observe.Deliveries;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.observe.Totals;
 import dev.starling.testbed.run.Run;
 import dev.starling.testbed.run.Setup;
 import java.time.Duration;
@@ -26,20 +28,28 @@ final class FeedJson {
     private FeedJson() {}
 
     /**
-     * The feed's position in the log.
+     * The state of a run at one time.
      *
      * @param generation the number of times that the shown run has changed
      * @param next the number of the next observation
-     * @param missed the number of observations overwritten before they were read
      * @param sinceNs the time of the oldest observation in the log
+     * @param missing the number of items that each peer lacks
      */
-    record LogPosition(int generation, long next, long missed, long sinceNs) {}
+    record State(
+            int generation,
+            long next,
+            long sinceNs,
+            Overview overview,
+            Totals totals,
+            List<Deliveries.Spread> items,
+            Map<Integer, Integer> missing) {}
 
     /** Encodes the full state. */
-    static byte[] fullState(LogPosition read, Run run, MainJob job, Overview now, ObservationTotals ledger) {
+    static byte[] fullState(Run run, MainJob job, State state) {
+        Overview now = state.overview;
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "all");
-            head(json, read, now);
+            head(json, state);
             Setup setup = run.setup();
             object(json, "run", () -> {
                 json.writeStringProperty("world", setup.simulated() ? "simulated" : "real");
@@ -59,53 +69,33 @@ final class FeedJson {
             array(json, "peers", () -> now.peers().forEach(peer -> peer(json, peer)));
             array(json, "links", () -> now.links().forEach(link -> link(json, link)));
             state(json, now, job);
-            totals(json, ledger);
-            array(json, "items", () -> ledger.items.latest().forEach(item -> item(json, item)));
-            array(json, "asked", () -> ledger.asked.forEach(control -> asked(json, control)));
+            totals(json, state);
+            array(json, "items", () -> state.items.forEach(item -> item(json, item)));
+            array(json, "asked", () -> state.totals.commands().forEach(control -> asked(json, control)));
         });
     }
 
-    /** Encodes the changes since the previous overview. */
-    static byte[] changes(
-            LogPosition read,
-            Overview before,
-            Overview now,
-            ObservationTotals ledger,
-            MessageSamples samples,
-            MainJob job) {
+    /** Encodes the changes since the previous state. */
+    static byte[] changes(State previous, State state, MessageSamples samples, MainJob job) {
+        Overview before = previous.overview;
+        Overview now = state.overview;
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
-            head(json, read, now);
+            head(json, state);
             if (before.timeNs() != now.timeNs() || !before.equals(now)) {
                 peers(json, before, now);
                 links(json, before, now);
                 state(json, now, job);
             }
-            totals(json, ledger);
-            array(
-                    json,
-                    "items",
-                    () -> ledger.items.latest().forEach(item -> {
-                        if (item.changed) {
-                            item(json, item);
-                            item.changed = false;
-                        }
-                    }));
-            array(
-                    json,
-                    "messages",
-                    () -> samples.flights()
-                            .forEach(flight -> row(
-                                    json,
-                                    flight.from(),
-                                    flight.to(),
-                                    flight.kind(),
-                                    flight.sentNs(),
-                                    flight.endNs(),
-                                    flight.lost() ? 1 : 0)));
+            totals(json, state);
+            List<Deliveries.Spread> changed = state.items.stream()
+                    .filter(item -> !previous.items.contains(item))
+                    .toList();
+            array(json, "items", () -> changed.forEach(item -> item(json, item)));
+            array(json, "messages", () -> samples.flights.forEach(flight -> flight(json, flight)));
             json.writeStringProperty("whyNoSnapshot", job.whyNoSnapshot().orElse(""));
-            array(json, "obeyed", () -> samples.obeyed().forEach(done -> asked(json, done)));
-            array(json, "begun", () -> samples.begun().forEach(begun -> asked(json, begun)));
+            array(json, "obeyed", () -> samples.obeyed.forEach(done -> asked(json, done)));
+            array(json, "begun", () -> samples.begun.forEach(begun -> asked(json, begun)));
         });
     }
 
@@ -118,12 +108,13 @@ final class FeedJson {
         }
     }
 
-    private static void head(JsonGenerator json, LogPosition read, Overview now) {
-        json.writeNumberProperty("generation", read.generation);
+    private static void head(JsonGenerator json, State state) {
+        Overview now = state.overview;
+        json.writeNumberProperty("generation", state.generation);
         json.writeNumberProperty("timeNs", now.timeNs());
-        json.writeNumberProperty("next", read.next);
-        json.writeNumberProperty("missed", read.missed);
-        json.writeNumberProperty("sinceNs", read.sinceNs);
+        json.writeNumberProperty("next", state.next);
+        json.writeNumberProperty("missed", 0); // The totals include every observation, but clients rely on the field.
+        json.writeNumberProperty("sinceNs", state.sinceNs);
         object(json, "clock", () -> {
             json.writeBooleanProperty("simulated", now.clock().simulated());
             json.writeBooleanProperty("paused", now.clock().paused());
@@ -225,47 +216,53 @@ final class FeedJson {
         }
     }
 
-    private static void totals(JsonGenerator json, ObservationTotals ledger) {
+    private static void totals(JsonGenerator json, State state) {
+        Totals totals = state.totals;
         array(
                 json,
                 "traffic",
-                () -> ledger.byKind.forEach((kind, traffic) ->
-                        row(json, kind, traffic.sent, traffic.received, traffic.lost, traffic.bytes)));
-        JsonBytes.numbers(json, "lost", ledger.lostByReason);
+                () -> totals.traffic()
+                        .forEach(its -> row(json, its.kind(), its.sent(), its.received(), its.lost(), its.bytes())));
+        JsonBytes.numbers(json, "lost", totals.lost());
         array(
                 json,
                 "seeds",
-                () -> ledger.seeds
-                        .values()
+                () -> totals.seeds()
                         .forEach(seed ->
-                                row(json, seed.peer(), seed.id(), seed.address(), ledger.seedLinks(seed.peer()))));
-        array(json, "dead", () -> ledger.dead.forEach((peer, timeNs) -> row(json, peer, timeNs)));
+                                row(json, seed.peer(), seed.id(), seed.address(), totals.linksOf(seed.peer()))));
+        array(json, "dead", () -> totals.dead().forEach((peer, timeNs) -> row(json, peer, timeNs)));
         array(
                 json,
                 "missing",
-                () -> ledger.items.missing().forEach((peer, count) -> {
+                () -> state.missing.forEach((peer, count) -> {
                     json.writeNumber(peer);
                     json.writeNumber(count);
                 }));
-        if (ledger.seedLinks.size() <= STYLED_LINKS_MAX) {
-            array(json, "seedLinks", () -> ledger.seedLinks.forEach(link -> link(json, link)));
+        if (totals.seedLinks().size() <= STYLED_LINKS_MAX) {
+            array(json, "seedLinks", () -> totals.seedLinks().forEach(link -> link(json, link)));
         }
     }
 
-    private static void item(JsonGenerator json, DeliveryTracker.Item item) {
+    private static void flight(JsonGenerator json, MessageSamples.Flight flight) {
+        Observation.Sent sent = flight.sent();
+        row(json, sent.from(), sent.to(), sent.kind(), sent.timeNs(), flight.endNs(), flight.lost() ? 1 : 0);
+    }
+
+    private static void item(JsonGenerator json, Deliveries.Spread spread) {
+        Observation.Published item = spread.item();
         row(
                 json,
-                item.id,
-                item.from,
-                item.text,
-                item.publishedNs,
-                item.delays.size(),
-                item.of,
-                item.delays.quantileMs(0.5),
-                item.delays.quantileMs(0.95),
-                item.delays.quantileMs(1),
-                item.later,
-                item.last,
-                item.peers);
+                item.item(),
+                item.peer(),
+                item.text(),
+                item.timeNs(),
+                spread.received(),
+                spread.of(),
+                spread.delays().medianMs(),
+                spread.delays().p95Ms(),
+                spread.delays().maxMs(),
+                spread.later(),
+                spread.last(),
+                spread.peers());
     }
 }

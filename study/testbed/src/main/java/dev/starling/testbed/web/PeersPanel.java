@@ -3,10 +3,9 @@ package dev.starling.testbed.web;
 import dev.starling.internal.http.site.EventStream;
 import dev.starling.internal.http.site.WebAnswer;
 import dev.starling.internal.http.site.WebRequest;
-import dev.starling.internal.inspector.recording.Log;
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.live.PeersNetwork;
+import dev.starling.testbed.observe.Deliveries;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import dev.starling.testbed.run.Run;
@@ -27,32 +26,28 @@ final class PeersPanel implements Panel {
     private static final Pattern TRACE = Pattern.compile("/api/trace/([A-Za-z0-9_-]{1,64})");
     private static final int HISTORY_MAX = 20_000;
     private static final int TRACES_MAX = 200;
-    private static final int CHUNK = 4096;
 
     private final Run run;
     private final PeersNetwork peers;
     private final int runNumber;
     private final Thread thread;
     private final List<EventStream> readers = new ArrayList<>();
-    private final ObservationTotals ledger;
-    private final LifecycleEventBuffer lifecycleEvents;
     private final PropagationTrees trees;
     private final JobSpans spans;
-    private final MessageSamples samples = new MessageSamples();
-    private Overview lastSent;
-    private long next;
-    private long missed;
+    /** The log's monitor guards this field. */
+    private MessageSamples samples = new MessageSamples();
+
+    private FeedJson.State lastSent;
     private volatile boolean closed;
 
     PeersPanel(Run run, PeersNetwork peers, int runNumber) {
         this.run = run;
         this.peers = peers;
         this.runNumber = runNumber;
-        lastSent = peers.overview();
-        lifecycleEvents = new LifecycleEventBuffer(run.log());
+        lastSent = state();
+        run.log().follow(observation -> samples.add(observation));
         trees = new PropagationTrees(run.log());
         spans = new JobSpans(run.traces().store(), run.traces().beginningNs());
-        ledger = new ObservationTotals(lastSent, run.log().seeds());
         thread = Thread.ofVirtual().name("page feed").start(this::feed);
     }
 
@@ -112,28 +107,43 @@ final class PeersPanel implements Panel {
     public synchronized void join(EventStream reader) {
         // All clients share one baseline for changes, so first bring the existing clients up to date.
         if (!sendChanges()) {
-            gather();
-            samples.clear();
-            lastSent = peers.overview();
+            advance();
         }
         readers.add(reader);
-        reader.send(FeedJson.fullState(position(), run, peers.job(), lastSent, ledger));
+        reader.send(FeedJson.fullState(run, peers.job(), lastSent));
         notifyAll();
     }
 
     /** Returns the full state for a single request. */
-    synchronized byte[] fullState() {
-        gather();
-        return FeedJson.fullState(position(), run, peers.job(), peers.overview(), ledger);
+    byte[] fullState() {
+        return FeedJson.fullState(run, peers.job(), state());
     }
 
-    private FeedJson.LogPosition position() {
+    private FeedJson.State state() {
         ObservationLog log = run.log();
-        long sinceNs = log.since(log.oldest(), 1).observations().stream()
+        Deliveries deliveries = peers.job().deliveries();
+        long sinceNs = log.since(0, 1).observations().stream()
                 .mapToLong(Observation::timeNs)
                 .findFirst()
                 .orElse(0);
-        return new FeedJson.LogPosition(runNumber - 1, next, missed + lifecycleEvents.missed(), sinceNs);
+        return new FeedJson.State(
+                runNumber - 1,
+                log.count(),
+                sinceNs,
+                peers.overview(),
+                log.totals(),
+                deliveries.latest(),
+                deliveries.missing());
+    }
+
+    /** Makes the present the baseline for changes, and returns the samples since the previous one. */
+    private MessageSamples advance() {
+        synchronized (run.log()) {
+            lastSent = state();
+            MessageSamples taken = samples;
+            samples = new MessageSamples();
+            return taken;
+        }
     }
 
     private void feed() {
@@ -164,36 +174,11 @@ final class PeersPanel implements Panel {
         if (readers.isEmpty()) {
             return false;
         }
-        gather();
-        Overview now = peers.overview();
-        byte[] batch = FeedJson.changes(position(), lastSent, now, ledger, samples, peers.job());
-        lastSent = now;
-        samples.clear();
+        FeedJson.State before = lastSent;
+        MessageSamples taken = advance();
+        byte[] batch = FeedJson.changes(before, lastSent, taken, peers.job());
         readers.removeIf(reader -> !reader.send(batch));
         return true;
-    }
-
-    /** Reads the log to its current end, in chunks so that writers can take the lock in between. */
-    private void gather() {
-        ObservationLog log = run.log();
-        long end = log.count();
-        while (next < end) {
-            Log.Batch<Observation> batch = log.since(next, (int) Math.min(CHUNK, end - next));
-            missed += batch.first() - next;
-            long number = batch.first();
-            for (Observation observation : batch.observations()) {
-                if (!lifecycleEvents.covers(number++, observation)) {
-                    take(observation);
-                }
-            }
-            next = batch.next();
-        }
-        lifecycleEvents.take().forEach(this::take);
-    }
-
-    private void take(Observation observation) {
-        ledger.take(observation);
-        samples.take(observation);
     }
 
     @Override

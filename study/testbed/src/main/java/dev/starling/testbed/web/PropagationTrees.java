@@ -66,11 +66,10 @@ final class PropagationTrees implements TraceSource {
     }
 
     private synchronized void saw(Observation observation) {
-        if (observation instanceof Observation.Sent sent && trees.root(sent.item()) instanceof Hop root) {
-            root.item.copiesSent++;
-        } else if (observation instanceof Observation.Lost lost
-                && trees.root(lost.sent().item()) instanceof Hop root) {
-            root.item.copiesLost++;
+        if (observation instanceof Observation.Sent sent) {
+            item(sent.item()).ifPresent(item -> item.copiesSent++);
+        } else if (observation instanceof Observation.Lost lost) {
+            item(lost.sent().item()).ifPresent(item -> item.copiesLost++);
         } else if (observation instanceof Observation.Received copy) {
             Observation.Sent sent = copy.sent();
             trees.reached(
@@ -89,9 +88,14 @@ final class PropagationTrees implements TraceSource {
         }
     }
 
+    private Optional<Item> item(String id) {
+        return Optional.ofNullable(trees.root(id)).map(root -> root.item);
+    }
+
     private void delivered(Hop hop, long timeNs) {
         // A bootstrap node has no application, so it enters the trace with the first peer that got the item from it.
-        if (hop.parent instanceof Hop seed && seed.peer < 0 && seed.deliveredNs == NOT_YET && seed.copy != null) {
+        Hop seed = hop.parent;
+        if (seed != null && seed.peer < 0 && seed.deliveredNs == NOT_YET && seed.copy != null) {
             delivered(seed, seed.copy.timeNs());
         }
         hop.later = upNs.getOrDefault(hop.peer, 0L) > hop.item.published.timeNs();
@@ -124,10 +128,7 @@ final class PropagationTrees implements TraceSource {
         List<Span> spans = new ArrayList<>();
         List<Hop> hops;
         synchronized (this) {
-            if (!(trees.root(id) instanceof Hop root)) {
-                return Optional.empty();
-            }
-            spans.add(rootSpan(root.item));
+            item(id).ifPresent(item -> spans.add(rootSpan(item)));
             hops = trees.tree(id).stream()
                     .filter(hop -> hop.deliveredNs != NOT_YET)
                     .toList();
@@ -135,7 +136,7 @@ final class PropagationTrees implements TraceSource {
         // A delivered hop no longer changes, so the writers of the log need not wait for this.
         Set<Hop> shown = new HashSet<>(hops);
         hops.forEach(hop -> spans.add(span(hop, shown.contains(hop.parent) ? hop.parent : null)));
-        return Optional.of(spans);
+        return spans.isEmpty() ? Optional.empty() : Optional.of(spans);
     }
 
     private static Span rootSpan(Item item) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Deliveries;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Observation.Asked;
 import dev.starling.testbed.observe.Observation.Delivered;
@@ -25,55 +26,57 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CheckersTest {
     private static Verdict verdict(String name, String value, Observation... seen) {
         Checker checker = Checks.of(name, value);
+        Ending ending = ending();
         for (int peer = 0; peer < 3; peer++) {
-            checker.saw(new PeerUp(0, peer, "id", "address", "peer"));
+            ending.deliveries().joined(peer);
         }
         for (Observation each : seen) {
             checker.saw(each);
+            if (each instanceof PeerUp up) {
+                ending.deliveries().joined(up.peer());
+            } else if (each instanceof Published item) {
+                ending.deliveries().published(item);
+            } else if (each instanceof Delivered delivery) {
+                ending.deliveries().delivered(delivery);
+            }
         }
-        return checker.verdict(ending());
+        return checker.verdict(ending);
     }
 
     /** Peers 0 to 3, of which 0, 1 and 2 are a chain. */
     private static Ending ending() {
         MainJob.Summary summary = new MainJob.Summary(
                 "simulated", "tcp", 4, 2, 4, 3, 1, 1, 1, Optional.empty(), new TraceStore(1, 1000).statistics(), true);
-        return new Ending(100, List.of(0, 1, 2, 3), List.of(new Topology.Edge(0, 1), new Topology.Edge(1, 2)), summary);
+        return new Ending(
+                100,
+                List.of(0, 1, 2, 3),
+                List.of(new Topology.Edge(0, 1), new Topology.Edge(1, 2)),
+                summary,
+                new Deliveries());
     }
 
     @Test
     void coverage_asks_only_for_peers_that_were_there_when_it_was_published() {
         Observation late = new PeerUp(20, 3, "id", "address", "peer");
         Observation item = new Published(10, 0, "a", "text");
-        assertThat(verdict("coverage", "1", late, item, new Delivered(11, 1, "a"), new Delivered(12, 2, "a"))
+        assertThat(verdict("coverage", "1", item, late, new Delivered(11, 1, "a"), new Delivered(12, 2, "a"))
                         .held())
                 .isTrue();
-        assertThat(verdict("coverage", "1", late, item, new Delivered(11, 1, "a")))
+        assertThat(verdict("coverage", "1", item, late, new Delivered(11, 1, "a")))
                 .isEqualTo(new Verdict(false, "item a of peer 0 reached 1 of 2"));
-        assertThat(verdict("coverage", "0.5", late, item, new Delivered(11, 1, "a"))
+        assertThat(verdict("coverage", "0.5", item, late, new Delivered(11, 1, "a"))
                         .held())
                 .isTrue();
         assertThat(verdict("coverage", "1").held()).as("nothing published").isFalse();
     }
 
     @Test
-    void a_delivery_before_the_publishers_own_word_counts() {
-        assertThat(verdict(
-                                "coverage",
-                                "1",
-                                new Delivered(11, 1, "a"),
-                                new Published(10, 0, "a", "text"),
-                                new Delivered(12, 2, "a"))
-                        .held())
-                .isTrue();
-    }
-
-    @Test
     void a_second_delivery_is_found() {
-        assertThat(verdict("once-only", "true", new Delivered(1, 1, "a"), new Delivered(2, 1, "a"))
+        Observation item = new Published(0, 0, "a", "text");
+        assertThat(verdict("once-only", "true", item, new Delivered(1, 1, "a"), new Delivered(2, 1, "a"))
                         .held())
                 .isFalse();
-        assertThat(verdict("once-only", "true", new Delivered(1, 1, "a"), new Delivered(2, 2, "a"))
+        assertThat(verdict("once-only", "true", item, new Delivered(1, 1, "a"), new Delivered(2, 2, "a"))
                         .held())
                 .isTrue();
     }
@@ -172,7 +175,7 @@ class CheckersTest {
 
     @Test
     void a_limit_of_the_degree_fails_without_links() {
-        Ending unlinked = new Ending(100, List.of(0, 1), List.of(), ending().summary());
+        Ending unlinked = new Ending(100, List.of(0, 1), List.of(), ending().summary(), new Deliveries());
         assertThat(Checks.of("degree-at-most", "3").verdict(unlinked).held()).isFalse();
     }
 

@@ -38,17 +38,20 @@ final class PeersPanelTest {
     }
 
     @Test
-    void whoever_comes_late_is_told_of_the_seeds_whose_beginning_the_log_has_forgotten() throws IOException {
+    void whoever_comes_late_is_told_of_the_seeds_and_messages_that_the_log_has_forgotten() throws IOException {
         try (Bed bed = Bed.simulated(4, 1)) {
             bed.live().submit("kill seed 2").join();
             bed.live().submit("pause").join();
             ObservationLog log = bed.live().log();
-            for (long end = log.count(); log.oldest() < end; ) {
-                log.saw(new Observation.Sent(1, -1, 0, 1, "PING", 10, ""));
+            long sent = 0;
+            for (long end = log.count(); log.oldest() < end; sent++) {
+                log.saw(new Observation.Sent(1, -1, 0, 1, "FILLER", 10, ""));
             }
+            log.saw(new Observation.Sent(1, -1, 0, 1, "FILLER", 10, ""));
             try (PeersPanel feed = new PeersPanel(bed.live(), bed.peers(), 1)) {
                 assertThat(new String(feed.fullState(), UTF_8))
                         .containsPattern("\"seeds\":\\[\\[-1,[^]]*]]")
+                        .contains("[\"FILLER\"," + (sent + 1) + ",")
                         .contains("[-1,0],[-1,1],[-1,2],[-1,3]");
             }
         }

@@ -1,4 +1,4 @@
-package dev.starling.testbed.web;
+package dev.starling.testbed.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,18 +7,18 @@ import dev.starling.testbed.observe.Observation.Published;
 import org.junit.jupiter.api.Test;
 
 /** Who has which item. */
-class DeliveryTrackerTest {
+class DeliveriesTest {
     private static final long MS = 1_000_000;
 
-    private final DeliveryTracker items = new DeliveryTracker();
+    private final Deliveries items = new Deliveries();
 
-    DeliveryTrackerTest() {
+    DeliveriesTest() {
         for (int peer = 0; peer < 4; peer++) {
             items.joined(peer);
         }
     }
 
-    private DeliveryTracker.Item only() {
+    private Deliveries.Spread only() {
         assertThat(items.latest()).hasSize(1);
         return items.latest().getFirst();
     }
@@ -29,30 +29,33 @@ class DeliveryTrackerTest {
         assertThat(items.missing()).containsOnlyKeys(1, 2, 3);
         items.delivered(new Delivered(30 * MS, 2, "a"));
         items.delivered(new Delivered(40 * MS, 2, "a"));
-        assertThat(only().of).isEqualTo(3);
-        assertThat(only().delays.size()).isEqualTo(1);
-        assertThat(only().delays.quantileMs(1)).isEqualTo(20);
+        assertThat(only().of()).isEqualTo(3);
+        assertThat(only().received()).isEqualTo(1);
+        assertThat(only().delays().maxMs()).isEqualTo(20);
+        assertThat(only().later()).as("a repeated delivery is not a newcomer's").isZero();
         assertThat(items.missing()).containsOnlyKeys(1, 3);
     }
 
     @Test
-    void what_was_delivered_before_the_publisher_wrote_it_down_counts() {
-        items.delivered(new Delivered(12 * MS, 1, "a"));
-        items.published(new Published(10 * MS, 0, "a", "hello"));
-        assertThat(only().delays.size()).isEqualTo(1);
-        assertThat(items.missing()).containsOnlyKeys(2, 3);
+    void deliveries_that_are_reported_out_of_order_have_the_same_delays() {
+        items.published(new Published(0, 0, "a", "hello"));
+        items.delivered(new Delivered(30 * MS, 1, "a"));
+        items.delivered(new Delivered(10 * MS, 2, "a"));
+        items.delivered(new Delivered(20 * MS, 3, "a"));
+        assertThat(only().delays()).isEqualTo(new Deliveries.Delays(20, 30, 30));
     }
 
     @Test
     void nobody_lacks_for_ever_what_has_been_forgotten() {
         items.published(new Published(0, 0, "first", "hello"));
-        for (int item = 0; item < 2048; item++) {
+        for (int item = 0; item < 10_000; item++) {
             items.published(new Published(MS, 0, "x" + item, "hello"));
             for (int peer = 1; peer < 4; peer++) {
                 items.delivered(new Delivered(2 * MS, peer, "x" + item));
             }
         }
         items.delivered(new Delivered(3 * MS, 1, "first"));
+        assertThat(items.leastCoverage().orElseThrow().item().item()).isEqualTo("first");
         assertThat(items.missing()).isEmpty();
     }
 
@@ -64,9 +67,9 @@ class DeliveryTrackerTest {
         items.left(3);
         items.delivered(new Delivered(5 * MS, 1, "a"));
         items.delivered(new Delivered(6 * MS, 2, "a"));
-        assertThat(only().of).isEqualTo(2);
-        assertThat(only().later).isEqualTo(1);
-        assertThat(only().delays.quantileMs(1)).isEqualTo(6);
+        assertThat(only().of()).isEqualTo(2);
+        assertThat(only().later()).isEqualTo(1);
+        assertThat(only().delays().maxMs()).isEqualTo(6);
         assertThat(items.missing()).isEmpty();
     }
 
@@ -82,7 +85,7 @@ class DeliveryTrackerTest {
         assertThat(items.latest())
                 .hasSize(64)
                 .last()
-                .extracting(item -> item.id)
+                .extracting(spread -> spread.item().item())
                 .isEqualTo("item 299");
     }
 }
