@@ -46,7 +46,7 @@ event:
     press: Accept the hidden change
     expect: {agree: true, bobList: "beer, bread, cake, eggs, milk", bobMembers: 3}
     check: An administrator can restore hidden changes without readmitting their author
-    say: It turns out that the beer was not from the thief: Dave added it just before the theft. Is that change lost?
+    say: It turns out that Dave himself added the beer, just before the theft. Is that change lost?
     see: >-
       No. The devices have hidden it, but not deleted it, so Alice can accept it. The stolen laptop stays removed, and Dave needs an
       invitation for a new device.
