@@ -360,7 +360,8 @@ final class ControlsTest {
             logs(page, "stepped 50 ms");
             page.keyboard().press(" ");
             page.keyboard().press("c");
-            comesTrue(page, testbed, "a cut", overview -> overview.cut().contains("cut 0 1"));
+            String cut = "cut " + page.inputValue("#a") + " " + page.inputValue("#b");
+            comesTrue(page, testbed, "a cut", overview -> overview.cut().contains(cut));
             page.keyboard().press("h");
             comesTrue(page, testbed, "none", overview -> overview.cut().isEmpty());
             for (String view : List.of("spacetime", "traces", "snapshots", "charts", "network")) {

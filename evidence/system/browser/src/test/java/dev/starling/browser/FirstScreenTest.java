@@ -34,7 +34,8 @@ final class FirstScreenTest {
                 Terminal terminal = Terminal.start(List.of("testbed", "--peers", "6", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
-            page.waitForFunction("() => window.starling?.store.timeNs > starling.store.controls.at(-1)?.endNs + 4e9");
+            page.waitForFunction(
+                    "() => window.starling && starling.store.timeNs > starling.store.controls.at(-1)?.endNs + 4e9");
             page.click("#tab-spacetime");
             Chromium.sees(page, "#st-status", "the snapshot is consistent");
             page.waitForFunction("() => starling.spacetime().arrows >= 30"); // Each channel has a marker.

@@ -299,7 +299,9 @@ public final class Run implements AutoCloseable {
         if (Pace.concerns(line)) {
             Answer answer = executeTimeCommand(line);
             log.saw(new Observation.Obeyed(elapsed().toNanos(), line, answer.ok(), answer.text()));
-            return CompletableFuture.completedFuture(answer);
+            CompletableFuture<Answer> result = CompletableFuture.completedFuture(answer);
+            script.userSubmitted(line, result);
+            return result;
         }
         if (waiting.size() >= WAITING_MAX) {
             return CompletableFuture.completedFuture(
@@ -316,11 +318,13 @@ public final class Run implements AutoCloseable {
         return answer;
     }
 
-    /** Queues a step. A time command has no effect, because the viewer chooses the speed. */
+    /** Queues a step. A time command affects only a lesson, because the viewer chooses the speed of all other scenarios. */
     CompletableFuture<Answer> enqueueScripted(String line) {
-        return Pace.concerns(line)
-                ? CompletableFuture.completedFuture(new Pace(world).execute(line))
-                : enqueue(line, /* sequential= */ false);
+        if (!Pace.concerns(line)) {
+            return enqueue(line, /* sequential= */ false);
+        }
+        Pace affected = scenario.mode() == Scenario.Mode.LESSON ? pace : new Pace(world);
+        return CompletableFuture.completedFuture(affected.execute(line));
     }
 
     private CompletableFuture<Answer> enqueue(String line, boolean sequential) {

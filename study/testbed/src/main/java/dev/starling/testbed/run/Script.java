@@ -145,7 +145,8 @@ public final class Script {
                 && next < steps.size()
                 && steps.get(next).line().equals(line)) {
             beginStep(/* byReader= */ true, answer);
-        } else {
+            collect();
+        } else if (!Pace.concerns(line)) {
             synchronized (this) {
                 departed = true;
             }

@@ -92,6 +92,23 @@ class RunTest {
         }
     }
 
+    @Test
+    void a_pause_is_a_step_of_a_lesson_whether_the_reader_runs_it_or_skips_it() {
+        Scenario lesson = ScenarioFile.parse("{name: pause, lesson: true, peers: 2, event: [{at: 1s, do: pause}]}");
+        try (SimulatedRun read = SimulatedRun.start(lesson);
+                SimulatedRun skipped = SimulatedRun.start(lesson)) {
+            read.obey("speed 2");
+            read.obey("pause");
+            skipped.run().skip(1);
+
+            assertThat(List.of(read.run(), skipped.run())).allSatisfy(run -> {
+                assertThat(run.script().done()).isOne();
+                assertThat(run.script().hasDeparted()).isFalse();
+                assertThat(run.pace().paused()).isTrue();
+            });
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("lessons")
     void a_lesson_continues_after_skipped_steps(Scenario lesson) {

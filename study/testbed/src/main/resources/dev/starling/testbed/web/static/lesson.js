@@ -76,9 +76,6 @@ async function rewind(done) {
   await post('/api/rewind', { step: String(done) });
   await until(() => panel.runShown() !== before, FIRST_EVENT_MS);
   await refresh();
-  if (isGuided() && pausesBefore(done)) {
-    await send('pause'); // The server skips the time commands of the steps that it runs.
-  }
 }
 
 /** Does the work that leads to a place. A later move replaces one that is in progress. */
@@ -137,11 +134,9 @@ const runStep = () => move(place + 1, async isCurrent => {
   if (run.clock?.paused && !isTimeCommand(command) && !pausesBefore(index)) {
     await send('resume'); // The step would never end in a run that the student has paused.
   }
-  if (isCurrent() && (await panel.send(command, true)).ok) {
+  if (isCurrent()) {
+    await panel.send(command, true);
     await refresh();
-    if (isCurrent() && run.done === index && isTimeCommand(command)) {
-      await rewind(index + 1); // The server has not counted this time command as a step.
-    }
   }
 });
 
