@@ -46,6 +46,14 @@ class ScenarioCommandsTest {
     }
 
     @Test
+    void a_demonstration_with_a_world_of_its_own_warns_of_nothing() {
+        Result result = new Cli().call("testbed", "run", "lesson-kademlia");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.err()).isEmpty();
+    }
+
+    @Test
     void a_check_that_is_broken_is_told_and_the_exit_code_says_so() throws IOException {
         Path file = file(
                 "s.yaml",

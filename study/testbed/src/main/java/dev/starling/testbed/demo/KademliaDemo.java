@@ -131,6 +131,8 @@ final class KademliaDemo implements Demo {
 
     @Override
     public Outcome execute(List<String> words) {
+        // Each command has a thread of its own, which becomes the driver of this world.
+        world.run(Duration.ZERO);
         String argument = words.get(1);
         return switch (words.getFirst()) {
             case "distance" -> distance(running(argument));

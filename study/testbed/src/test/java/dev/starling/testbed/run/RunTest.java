@@ -94,7 +94,7 @@ class RunTest {
 
     @Test
     void a_pause_is_a_step_of_a_lesson_whether_the_reader_runs_it_or_skips_it() {
-        Scenario lesson = ScenarioFile.parse("{name: pause, lesson: true, peers: 2, event: [{at: 1s, do: pause}]}");
+        Scenario lesson = ScenarioFile.parse("{name: pause, lesson: true, world: simulated, peers: 2, event: [{at: 1s, do: pause}]}");
         try (SimulatedRun read = SimulatedRun.start(lesson);
                 SimulatedRun skipped = SimulatedRun.start(lesson)) {
             read.obey("speed 2");
