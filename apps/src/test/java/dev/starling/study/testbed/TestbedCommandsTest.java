@@ -1,6 +1,7 @@
 package dev.starling.study.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
@@ -9,6 +10,7 @@ import dev.starling.cli.group.GroupOfProcessesTest;
 import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -16,6 +18,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +133,52 @@ class TestbedCommandsTest {
             running.until("added peer 2");
             assertThat(running.stop().exitCode()).isEqualTo(130);
         }
+    }
+
+    @Test
+    @Tag("system")
+    void a_command_that_waits_for_paused_time_does_not_lock_the_terminal() throws Exception {
+        Running running = new Cli()
+                .reads("pause\npublish 1 late\nresume\n")
+                .start("testbed", "--peers", "3", "--simulated", "--no-page");
+
+        running.until("this command ends after resume or step");
+        running.until("virtual time is running");
+
+        assertThat(running.stop().exitCode()).isEqualTo(130);
+    }
+
+    @Test
+    @Tag("system")
+    void ctrl_c_summarizes_the_rounds_so_far() throws Exception {
+        Running running = new Cli()
+                .start(
+                        "testbed",
+                        "--overlay",
+                        "gossip",
+                        "--peers",
+                        "3",
+                        "--simulated",
+                        "--rounds",
+                        "1000000",
+                        "--json");
+        running.until("\"round\":2,");
+
+        assertThat(running.stop().lines().getLast()).contains("\"event\":\"summary\"");
+    }
+
+    @Test
+    @Tag("system")
+    void a_run_on_real_sockets_releases_its_ports() {
+        Result result = new Cli().call("testbed", "--peers", "2", "--transport", "tcp", "--once");
+
+        assertThat(Pattern.compile("127\\.0\\.0\\.1(?::|/tcp/)(\\d+)")
+                        .matcher(result.out())
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(address -> assertThatThrownBy(
+                                () -> new Socket("127.0.0.1", Integer.parseInt(address.group(1))).close())
+                        .isInstanceOf(ConnectException.class));
     }
 
     @Test

@@ -137,7 +137,7 @@ final class ControlsTest {
             press(page, "partition");
             comesTrue(page, testbed, "a partition", overview -> !overview.cut().isEmpty());
             // Two halves stand apart.
-            page.waitForFunction("() => starling.network().place(12).x - starling.network().place(0).x > 100");
+            page.waitForFunction("() => window.starling?.network().place(12).x - starling.network().place(0).x > 100");
             Chromium.sees(page, "#cuts", "partition");
             press(page, "heal");
             comesTrue(page, testbed, "nothing cut", overview -> overview.cut().isEmpty());
@@ -163,7 +163,7 @@ final class ControlsTest {
             long pausedNs = testbed.peers().overview().timeNs();
             page.click("#step");
             comesTrue(page, testbed, "a step", overview -> overview.timeNs() == pausedNs + 50_000_000);
-            page.waitForFunction("() => starling.store.clock.paused");
+            page.waitForFunction("() => window.starling?.store.clock.paused");
             page.click("#pause");
             comesTrue(
                     page,
@@ -256,7 +256,7 @@ final class ControlsTest {
 
             page.fill("#seed", "6");
             press(page, "replay");
-            page.waitForFunction("() => starling.store.run.seed === 6");
+            page.waitForFunction("() => window.starling?.store.run.seed === 6");
             drawsTheSame(page, testbed);
             assertThat(testbed.live().setup().seed()).isEqualTo(6);
 
@@ -264,7 +264,7 @@ final class ControlsTest {
             page.navigate(link);
             page.waitForSelector("#dialog-share[open]");
             page.click("#replay-file");
-            page.waitForFunction("() => starling.store.run.seed === 5");
+            page.waitForFunction("() => window.starling?.store.run.seed === 5");
             comesTrue(
                     page,
                     testbed,
@@ -322,7 +322,7 @@ final class ControlsTest {
                       const coloured = [...Array(20).keys()].filter(i => /^hop/.test(starling.network().word(i))).length;
                       if (said && Number(said) !== coloured) ahead.push(`${said} said, ${coloured} coloured`); }, 30); }""");
             press(page, "publish");
-            page.waitForFunction("() => starling.network().word(0) === 'publisher'");
+            page.waitForFunction("() => window.starling?.network().word(0) === 'publisher'");
             page.waitForFunction("() => document.getElementById('spread-text').textContent.includes('19 of 19')");
             page.waitForFunction(
                     "() => [...Array(19).keys()].every(i => /^hop [1-9]/.test(starling.network().word(i + 1)))");

@@ -38,19 +38,19 @@ final class FirstScreenTest {
                     "() => window.starling && starling.store.timeNs > starling.store.controls.at(-1)?.endNs + 4e9");
             page.click("#tab-spacetime");
             Chromium.sees(page, "#st-status", "the snapshot is consistent");
-            page.waitForFunction("() => starling.spacetime().arrows >= 30"); // Each channel has a marker.
+            page.waitForFunction("() => window.starling?.spacetime().arrows >= 30"); // Each channel has a marker.
             Chromium.screenshot(page, "spacetime-snapshot");
 
             page.click("#tab-network");
             terminal.type("ping 2 4", "2 -> 4");
             Chromium.sees(page, "#ping-text", "Peer 2");
             page.click("#tab-spacetime");
-            page.waitForFunction("() => starling.spacetime().arrows === 2");
+            page.waitForFunction("() => window.starling?.spacetime().arrows === 2");
             assertThat(page.isChecked("#st-follow")).isFalse();
             Chromium.screenshot(page, "spacetime-ping");
 
             page.click("#st-follow");
-            page.waitForFunction("() => starling.spacetime().to - starling.spacetime().from > 1e9");
+            page.waitForFunction("() => window.starling?.spacetime().to - starling.spacetime().from > 1e9");
             assertThat(chromium.complaints()).isEmpty();
         }
     }
@@ -143,7 +143,7 @@ final class FirstScreenTest {
             page.click("#sn-list button");
             Chromium.sees(page, "#sn-detail", "peer-0/1", "✓ complete");
             ViewsTest.obey(testbed, "partition 0-2 | 3");
-            page.waitForFunction("() => starling.store.snapshot === null");
+            page.waitForFunction("() => window.starling?.store.snapshot === null");
             page.click("#snapshots [data-command=snapshot]");
             Chromium.sees(page, "#sn-detail", "peer-0/2", "✗ incomplete: 3 of 4 peers", "Missing peers");
             assertThat(page.textContent("#sn-detail")).doesNotContain("✓ complete");

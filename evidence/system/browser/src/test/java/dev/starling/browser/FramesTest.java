@@ -50,7 +50,7 @@ final class FramesTest {
             }
             obey(testbed, "pause");
             page.click("#tab-spacetime");
-            page.waitForFunction("() => starling.spacetime().messages > 80000");
+            page.waitForFunction("() => window.starling?.spacetime().messages > 80000");
             page.waitForTimeout(1500);
             page.click("#st-fit");
             page.mouse().move(600, 500);

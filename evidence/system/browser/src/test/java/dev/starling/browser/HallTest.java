@@ -40,7 +40,7 @@ final class HallTest {
                         "() => / 15 of 15 after/.test(document.getElementById('spread-text').textContent)");
                 said = page.textContent("#spread-text");
                 testbed.live().submit("kill 9").join();
-                page.waitForFunction("() => starling.network().ghosts.length === 1");
+                page.waitForFunction("() => window.starling?.network().ghosts.length === 1");
                 page.click("#hall");
                 assertThat(Files.readString(save(page, "#save-svg", "network.svg")))
                         .startsWith("<svg")
@@ -69,8 +69,8 @@ final class HallTest {
                 alone.click("#tab-" + view);
                 alone.waitForTimeout(400);
             }
-            alone.waitForFunction("() => starling.charts().delay[0].data.length >= 2");
-            alone.waitForFunction("() => starling.charts().traffic.some(kind => kind.name === 'PUBLISH')");
+            alone.waitForFunction("() => window.starling?.charts().delay[0].data.length >= 2");
+            alone.waitForFunction("() => window.starling?.charts().traffic.some(kind => kind.name === 'PUBLISH')");
             assertThat(chromium.complaints()).isEmpty();
         }
     }

@@ -143,7 +143,7 @@ final class LessonsTest {
             Page alone = chromium.page(1440, 900, ColorScheme.DARK);
             alone.navigate(file.toUri().toString());
             Chromium.sees(alone, "#connection", "a saved run");
-            alone.waitForFunction("() => starling.network().nodes.length >= 20");
+            alone.waitForFunction("() => window.starling?.network().nodes.length >= 20");
             Chromium.sees(alone, "#caption-text", "It compares its cache");
             alone.locator("#tl-marks path").first().dispatchEvent("click");
             Chromium.sees(alone, "#caption-text", "Peers exchange UDP datagrams");

@@ -165,7 +165,7 @@ final class NumbersTest {
     }
 
     private void traces(String url) {
-        page.waitForFunction("() => starling.store.items.get(starling.store.message)?.from === 1");
+        page.waitForFunction("() => window.starling?.store.items.get(starling.store.message)?.from === 1");
         page.click("#tab-traces");
         String id = (String) page.evaluate("() => starling.store.message");
         agree("traces", () -> {

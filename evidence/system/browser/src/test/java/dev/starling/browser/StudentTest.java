@@ -112,6 +112,23 @@ final class StudentTest {
     }
 
     @Test
+    void going_back_undoes_an_experiment() {
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = testbed()) {
+            Page page = begin(chromium, terminal, "lesson-gnutella");
+            String first = step(page);
+            page.click(CONTINUE);
+            type(page, "finish");
+            page.waitForSelector("#caption-departed");
+
+            page.click("#caption-back");
+
+            Chromium.sees(page, "#caption-text", first);
+            assertThat(page.isVisible("#caption-departed")).isFalse();
+        }
+    }
+
+    @Test
     void a_step_among_live_peers_revives_a_killed_peer_and_resumes_a_paused_run() {
         try (Chromium chromium = Chromium.start();
                 Terminal terminal = testbed()) {

@@ -59,7 +59,7 @@ final class TimeLineTest {
                     .findFirst()
                     .orElseThrow();
             obey(testbed, "publish 0 half of you", "heal", "add", "publish 1 all of you", "pause");
-            page.waitForFunction("() => starling.store.clock.paused");
+            page.waitForFunction("() => window.starling?.store.clock.paused");
             page.waitForFunction("all => starling.store.next >= all", (int)
                     testbed.live().log().count());
             awaitLastMoment(page);
@@ -83,7 +83,8 @@ final class TimeLineTest {
 
             // The line goes on growing with the run.
             obey(testbed, "step 5s", "loss 0");
-            page.waitForFunction("() => starling.timeline().marks.some(mark => /^loss 0(.0)?$/.test(mark.text))");
+            page.waitForFunction(
+                    "() => window.starling?.timeline().marks.some(mark => /^loss 0(.0)?$/.test(mark.text))");
             page.waitForFunction("""
                     () => { const box = document.getElementById('tl-marks');
                       return [...box.querySelectorAll('path')].every(mark => mark.transform.baseVal[0].matrix.e <= box.clientWidth); }""");
@@ -114,7 +115,7 @@ final class TimeLineTest {
             page.waitForFunction("() => [...starling.store.items.values()].some(item => item.text === 'once more')");
             page.click("#tab-spacetime");
             page.click("#tl-play");
-            page.waitForFunction("() => starling.store.past && (" + DELIVERED + ")('once more') > 5");
+            page.waitForFunction("() => window.starling?.store.past && (" + DELIVERED + ")('once more') > 5");
             page.click("#tl-play");
             String address = (String) page.evaluate("() => location.hash.slice(1)");
             assertThat(address).contains("view=spacetime", "trace=", "time=");
@@ -122,7 +123,7 @@ final class TimeLineTest {
             Object shown = page.evaluate(
                     "() => [document.getElementById('spread-text').textContent, starling.timeline().hops.length].join()");
             Page other = open(chromium, testbed, "&" + address);
-            other.waitForFunction("() => starling.store.past && starling.timeline().hops.length > 0");
+            other.waitForFunction("() => window.starling?.store.past && starling.timeline().hops.length > 0");
             assertThat(
                             other.evaluate(
                                     "() => [document.getElementById('spread-text').textContent, starling.timeline().hops.length].join()"))

@@ -81,20 +81,16 @@ final class TruthTest {
 
     @Test
     @Tag("chromium") // It tests the reports of an overloaded server.
-    void what_goes_by_too_quickly_and_a_speed_that_is_not_reached_are_said() {
+    void a_speed_that_is_not_reached_is_said() {
         Setup plan = Testbed.setup(/* simulated= */ true, 2, 8, "full", MainJob.Transport.UDP);
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.of(plan, /* observations= */ 32)) {
             Page page = ViewsTest.open(chromium, testbed);
             ViewsTest.obey(testbed, "speed 1000000");
-            Chromium.sees(
-                    page,
-                    "#behind",
-                    "× of 1000000×: this machine cannot keep up",
-                    "% of the events arrived too quickly");
+            Chromium.sees(page, "#behind", "× of 1000000×: this machine cannot keep up");
             ViewsTest.obey(testbed, "pause");
             page.waitForFunction("() => !document.getElementById('behind').textContent.includes('cannot keep up')");
-            assertThat(page.isVisible("#behind")).as("what was missed stays so").isTrue();
+            assertThat(page.isVisible("#behind")).isFalse();
         }
     }
 

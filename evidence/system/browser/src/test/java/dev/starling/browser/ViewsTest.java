@@ -37,7 +37,7 @@ final class ViewsTest {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(6, "ring", 2)) {
             Page page = open(chromium, testbed);
-            page.waitForFunction("() => starling.network().atRest && starling.network().links.length >= 6");
+            page.waitForFunction("() => window.starling?.network().atRest && starling.network().links.length >= 6");
             @SuppressWarnings("unchecked")
             Map<String, Number> place = (Map<String, Number>) page.evaluate(
                     "() => { const p = starling.network().place(3), c = document.getElementById('net-moving').getBoundingClientRect();"
@@ -107,7 +107,7 @@ final class ViewsTest {
                       click(m.from, m.sent - 0.002 * (d.to - d.from));
                       click(m.to, m.end + 0.002 * (d.to - d.from));
                     }""");
-            page.waitForFunction("() => starling.spacetime().inconsistent > 0");
+            page.waitForFunction("() => window.starling?.spacetime().inconsistent > 0");
             Chromium.sees(page, "#st-status", "inconsistent");
             Chromium.screenshot(page, "view-spacetime-cut");
             Object red = page.evaluate("() => starling.spacetime().inconsistent");
@@ -224,9 +224,9 @@ final class ViewsTest {
             obey(testbed, "loss 20%");
             obey(testbed, "publish 4 lossy");
             page.click("#tab-charts");
-            page.waitForFunction("() => starling.charts().coverage?.[0].data.length === 2");
+            page.waitForFunction("() => window.starling?.charts().coverage?.[0].data.length === 2");
             showsWhatWasDelivered(page, testbed);
-            page.waitForFunction("() => starling.charts().drops[0].data.some(count => count > 0)");
+            page.waitForFunction("() => window.starling?.charts().drops[0].data.some(count => count > 0)");
             page.click("#charts details summary");
             Chromium.sees(page, "#ch-table", "lossy", "PUBLISH");
             page.waitForFunction("() => [...document.querySelectorAll('.chart')].every(box =>"

@@ -11,6 +11,8 @@ import dev.starling.testbed.run.Run;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,8 @@ final class TestbedConsole {
             "help                  this list",
             "quit, Ctrl-C          exit");
 
+    private static final long PAUSE_NOTICED_MS = 1000;
+
     private record Target(Run run, RunReporter reporter) {}
 
     private final Shell shell;
@@ -28,6 +32,7 @@ final class TestbedConsole {
     private final Progress progress;
     private volatile @Nullable Target target;
     private volatile boolean quit;
+    private boolean invited;
 
     TestbedConsole(Shell shell, Console console, Progress progress) {
         this.shell = shell;
@@ -35,11 +40,15 @@ final class TestbedConsole {
         this.progress = progress;
     }
 
-    /** Sends all further commands to a run. For the first one, it tells the user how to go on. */
-    void attach(Run run, RunReporter reporter, PageAnnouncer page) {
-        boolean first = target == null;
+    /** Sends all further commands to a run, which may still be starting. */
+    void attach(Run run, RunReporter reporter) {
         target = new Target(run, reporter);
-        if (first) {
+    }
+
+    /** Tells the user how to go on and starts reading, unless that has happened for an earlier run. */
+    void invite(PageAnnouncer page) {
+        if (!invited) {
+            invited = true;
             console.note("running; type help, or status for the results; Ctrl-C stops");
             page.announce();
             Thread.ofVirtual().name("testbed stdin").start(this::read);
@@ -80,16 +89,33 @@ final class TestbedConsole {
                         .flatMap(List::stream)
                         .toList());
             case "status" -> printStatus(to, /* withPeers= */ true);
-            default -> {
-                Answer answer = to.run.submit(line).join();
-                progress.clear();
-                if (answer.event().equals("pinged")) {
-                    printStatus(to, /* withPeers= */ false);
-                } else {
-                    to.reporter.print(answer);
-                }
+            default -> submit(to, line);
+        }
+    }
+
+    /** Runs a command and prints its result. It waits for that unless the run is paused, because the user must then be able to resume it. */
+    private void submit(Target to, String line) {
+        CompletableFuture<Boolean> printed = to.run
+                .submit(line)
+                .thenApplyAsync(answer -> print(to, answer), Thread.ofVirtual().name("testbed result")::start);
+        while (!printed.copy()
+                .completeOnTimeout(false, PAUSE_NOTICED_MS, TimeUnit.MILLISECONDS)
+                .join()) {
+            if (to.run.pace().paused()) {
+                console.note("virtual time is paused, so this command ends after resume or step");
+                return;
             }
         }
+    }
+
+    private boolean print(Target of, Answer answer) {
+        progress.clear();
+        if (answer.event().equals("pinged")) {
+            printStatus(of, /* withPeers= */ false);
+        } else {
+            of.reporter.print(answer);
+        }
+        return true;
     }
 
     private void printStatus(Target of, boolean withPeers) {

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
@@ -32,6 +34,8 @@ final class TestbedRunner {
 
     /** A small network is usually ready within this time, so that its page can open with the first results. */
     private static final Duration QUICK_START = Duration.ofSeconds(2);
+
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(1);
 
     private final Shell shell;
     private final Console console;
@@ -75,7 +79,14 @@ final class TestbedRunner {
         // Observing the peers takes time, and only checks need it.
         int observations = scenario.goal().checks().isEmpty() ? 0 : 1;
         return run(scenario, observations, reporter, _ -> {}, (run, losses) -> {
-            run.skipAll();
+            try {
+                run.skipAll();
+            } catch (StopSignal.Stopped byUser) {
+                if (testsInRounds(run)) {
+                    reporter.end(run, List.of());
+                }
+                throw byUser;
+            }
             return reporter.end(run, losses.end());
         });
     }
@@ -103,14 +114,14 @@ final class TestbedRunner {
                 RunReporter reporter = new RunReporter(shell, console, next.get(), audience);
                 Consumer<Run> beforeStart = run -> {
                     runs.starting(run);
+                    typed.attach(run, reporter);
                     if (isFirst) {
                         port.ifPresent(number -> page.serve(number, runs, patience));
                     }
                 };
                 exitCode = run(next.get(), OBSERVATIONS_MAX, reporter, beforeStart, (run, _) -> {
                     runs.show();
-                    return interact(
-                            run, reporter, () -> typed.attach(run, reporter, page), isFirst && endsWithScenario);
+                    return interact(run, reporter, () -> typed.invite(page), isFirst && endsWithScenario);
                 });
                 stopWritingFiles(runs.wantsNext());
                 audience = RunReporter.Audience.PAGE;
@@ -121,10 +132,8 @@ final class TestbedRunner {
 
     /** Lets the user take over. The default test of peers runs before that, whereas the rounds of an overlay are the test. */
     private int interact(Run run, RunReporter reporter, Runnable invite, boolean endsWithScenario) {
-        boolean tests = run.scenario().mode() == Scenario.Mode.TEST;
-        boolean hasRounds = run.setup().protocol().kind() == Protocol.Kind.OVERLAY;
         int exitCode = ExitCode.DONE;
-        if (tests && !hasRounds) {
+        if (run.scenario().mode() == Scenario.Mode.TEST && !testsInRounds(run)) {
             run.skipAll();
             exitCode = run.script().isOver() ? reporter.end(run, List.of()) : exitCode;
         }
@@ -132,12 +141,17 @@ final class TestbedRunner {
         try {
             run.drive(() -> endsWithScenario && run.script().isOver());
         } finally {
-            // Ctrl-C is the normal end of unlimited rounds.
-            if (tests && hasRounds) {
+            if (testsInRounds(run)) {
                 exitCode = reporter.end(run, List.of());
             }
         }
         return exitCode;
+    }
+
+    /** Returns whether a run consists of rounds, whose results are summarized at any end, also after Ctrl-C. */
+    private static boolean testsInRounds(Run run) {
+        return run.scenario().mode() == Scenario.Mode.TEST
+                && run.setup().protocol().kind() == Protocol.Kind.OVERLAY;
     }
 
     /** Stops writing the recording and the trace file, which the next run would overwrite. */
@@ -189,14 +203,26 @@ final class TestbedRunner {
         }
     }
 
-    /** A simulated world holds only memory. Closing thousands of its peers takes many seconds, which the last run can save. */
+    /**
+     * Closing thousands of peers takes many seconds, which must not delay Ctrl-C. A simulated world holds only memory, so the last one
+     * stays open.
+     */
     private void close(Run run, World world) {
         if (world.isSimulated() && !anotherFollows.getAsBoolean()) {
             run.abandon();
             return;
         }
-        try (world) {
-            run.close();
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(
+                () -> {
+                    try (world) {
+                        run.close();
+                    }
+                },
+                Thread.ofVirtual().name("testbed close")::start);
+        while (!closed.thenApply(_ -> true)
+                .completeOnTimeout(false, CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .join()) {
+            stop.check();
         }
     }
 

@@ -51,5 +51,5 @@ public sealed interface Observation {
     record Asked(long timeNs, String command) implements Observation {}
 
     /** A command has finished with this result. */
-    record Obeyed(long timeNs, String command, boolean ok, String answer) implements Observation {}
+    record Obeyed(long timeNs, String command, boolean ok, String answer, boolean givenUp) implements Observation {}
 }

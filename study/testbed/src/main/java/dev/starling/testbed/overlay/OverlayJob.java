@@ -5,10 +5,16 @@ import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobClock;
 import dev.starling.testbed.Progress;
+import dev.starling.testbed.overlay.OverlayRound.Change;
+import dev.starling.testbed.overlay.OverlaySummary.Killing;
 import dev.starling.testbed.run.Throttle;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -37,14 +43,17 @@ public final class OverlayJob implements AutoCloseable {
     private final Downloads downloads = new Downloads(SyntheticFiles::compare);
     private RunningOverlay net;
     private final SplittableRandom faultRandom;
-    private final List<OverlayRound> rounds = new ArrayList<>();
+
+    /** Only grows, so that a view of its first elements is a snapshot which costs nothing. */
+    private OverlayRound[] allRounds = new OverlayRound[16];
+
+    private List<OverlayRound> rounds = List.of();
     private final List<Killing> killings = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
+    private final Set<Change> changes = EnumSet.noneOf(Change.class);
 
     private @Nullable Onlooker onlooker;
     private final Throttle painting = new Throttle();
-
-    private record Killing(String what, int round) {}
 
     /**
      * Creates a job that has not started.
@@ -79,6 +88,7 @@ public final class OverlayJob implements AutoCloseable {
         settings = settings.of(kind, peers);
         net = net(world, settings, traffic, downloads);
         boolean started = start();
+        changes.add(Change.RESTART);
         return happened(peers + " peers restart with " + kind + (started ? "" : ", and not all were linked in time"));
     }
 
@@ -165,6 +175,7 @@ public final class OverlayJob implements AutoCloseable {
                 rounds.size() + 1,
                 world.elapsed().toNanos() / 1e6,
                 String.join(", ", events),
+                Set.copyOf(changes),
                 alive,
                 reach.wanted(),
                 reach.possible(),
@@ -180,11 +191,19 @@ public final class OverlayJob implements AutoCloseable {
                 downloads.done(),
                 downloads.failed());
         events.clear();
-        rounds.add(round);
+        changes.clear();
+        append(round);
         if (onlooker != null) {
             onlooker.roundEnded(beganMs, picture(), net.lookups());
         }
         return round;
+    }
+
+    private void append(OverlayRound round) {
+        int count = rounds.size();
+        allRounds = count < allRounds.length ? allRounds : Arrays.copyOf(allRounds, 2 * count);
+        allRounds[count] = round;
+        rounds = Collections.unmodifiableList(Arrays.asList(allRounds).subList(0, count + 1));
     }
 
     /**
@@ -219,7 +238,7 @@ public final class OverlayJob implements AutoCloseable {
             }
         };
         killings.add(new Killing(what, rounds.size() + 1));
-        events.add("killed " + what);
+        fault("killed " + what);
         return what;
     }
 
@@ -243,21 +262,26 @@ public final class OverlayJob implements AutoCloseable {
             case OverlayControl.Partition(List<List<Integer>> parts) -> {
                 parts.forEach(this::requireAlive);
                 net.partition(parts);
-                yield happened("a partition");
+                yield fault("a partition");
             }
             case OverlayControl.Split(double share) -> {
                 List<Integer> drawn = draw(share);
                 net.partition(List.of(drawn));
-                yield happened("a partition cuts off " + drawn.size() + " of "
+                yield fault("a partition cuts off " + drawn.size() + " of "
                         + net.alive().size() + " peers");
             }
             case OverlayControl.Heal() -> {
                 net.heal();
                 yield happened("the partition has healed");
             }
-            case OverlayControl.Hostile(int count) -> happened(net.hostile(count));
+            case OverlayControl.Hostile(int count) -> fault(net.hostile(count));
             case OverlayControl.Become(OverlayKind kind) -> switchTo(kind);
         };
+    }
+
+    private String fault(String what) {
+        changes.add(Change.FAULT);
+        return happened(what);
     }
 
     private String happened(String what) {
@@ -332,7 +356,7 @@ public final class OverlayJob implements AutoCloseable {
                 scene.links(),
                 scene.walks(),
                 scene.cut(),
-                List.copyOf(rounds));
+                rounds);
     }
 
     /** Returns the results so far. */
@@ -342,40 +366,12 @@ public final class OverlayJob implements AutoCloseable {
                 settings.kind(),
                 settings.peers(),
                 net.alive().size(),
-                List.copyOf(rounds),
-                killings.stream().map(this::loss).toList(),
+                rounds,
+                List.copyOf(killings),
                 downloads.done(),
                 downloads.failed(),
-                problems().isEmpty());
-    }
-
-    private OverlaySummary.Loss loss(Killing killing) {
-        int index = killing.round() - 1;
-        double before = index == 0 ? Double.NaN : rounds.get(index - 1).share();
-        double after = index < rounds.size() ? rounds.get(index).share() : Double.NaN;
-        int healed = 0;
-        while (index + healed < rounds.size() && !rounds.get(index + healed).isWhole()) {
-            healed++;
-        }
-        return new OverlaySummary.Loss(
-                killing.what(), killing.round(), before, after, index + healed < rounds.size() ? healed : -1);
-    }
-
-    /** Returns the human-readable reasons why the {@link #summary} is not ok. */
-    public List<String> problems() {
-        int calm = killings.isEmpty() ? rounds.size() : killings.getFirst().round() - 1;
-        for (int i = 0; i < rounds.size(); i++) {
-            OverlayRound round = rounds.get(i);
-            boolean counts = i < calm || (i == rounds.size() - 1 && !(net.isServerDown() && round.reached() == 0));
-            if (counts && !round.isWhole()) {
-                String problem = "round " + (i + 1) + " reached only " + round.reached() + " of " + round.possible()
-                        + " reachable targets";
-                return clock.overload()
-                        .map(overload -> List.of(problem, overload))
-                        .orElse(List.of(problem));
-            }
-        }
-        return List.of();
+                net.isServerDown(),
+                clock.overload());
     }
 
     @Override

@@ -31,21 +31,20 @@ public final class OverlayNetwork implements Network {
 
     private record LossTotals(String killed, int round, double before, double after, int healedRounds) {}
 
-    /** The state between two commands. On real sockets, the job itself belongs to the thread of the running command. */
-    private record Results(OverlaySummary summary, List<String> problems) {}
-
     private final OverlaySettings settings;
     private final World world;
     private final Map<String, String> checks;
     private final OverlayJob job;
-    private volatile Results results;
+
+    /** The state between two commands. On real sockets, the job itself belongs to the thread of the running command. */
+    private volatile OverlaySummary results;
 
     OverlayNetwork(OverlaySettings settings, Context context) {
         this.settings = settings;
         world = context.world();
         checks = context.scenario().goal().checks();
         job = new OverlayJob(world, settings, context.progress(), context.checking());
-        results = new Results(job.summary(), List.of());
+        results = job.summary();
     }
 
     /** Starts sending pictures to an observer. No command may be running. */
@@ -57,7 +56,7 @@ public final class OverlayNetwork implements Network {
     @Override
     public Answer start() {
         boolean linked = job.start();
-        results = new Results(job.summary(), job.problems());
+        results = job.summary();
         double afterMs = world.elapsed().toNanos() / 1e6;
         OverlayKind kind = settings.kind();
         String text = String.format(
@@ -100,7 +99,7 @@ public final class OverlayNetwork implements Network {
             case OverlayProtocol.COMPLETE_ROUND -> answer(job.roundUntilWhole());
             default -> execute(OverlayControl.parse(line));
         };
-        results = new Results(job.summary(), job.problems());
+        results = job.summary();
         return answer;
     }
 
@@ -155,7 +154,7 @@ public final class OverlayNetwork implements Network {
                 number(round.latencyMsP50()),
                 number(round.latencyMsMax()),
                 round.linksMean(),
-                results.summary.overlay().transfers() ? transfers(round) : "");
+                results.overlay().transfers() ? transfers(round) : "");
         return Answer.of(Protocol.ROUND, fields, text);
     }
 
@@ -180,8 +179,7 @@ public final class OverlayNetwork implements Network {
 
     @Override
     public Status status() {
-        Results now = results;
-        OverlaySummary summary = now.summary;
+        OverlaySummary summary = results;
         List<OverlayRound> rounds = summary.rounds();
         double shareMean = rounds.stream()
                 .mapToDouble(OverlayRound::share)
@@ -213,7 +211,7 @@ public final class OverlayNetwork implements Network {
                                 rounded(loss.before()),
                                 rounded(loss.after()),
                                 loss.healed())));
-        return new Status(String.join("; ", parts), totals, now.problems);
+        return new Status(String.join("; ", parts), totals, summary.problems());
     }
 
     private static String text(Loss loss) {
@@ -237,13 +235,13 @@ public final class OverlayNetwork implements Network {
 
     @Override
     public Map<String, Object> totals() {
-        OverlaySummary summary = results.summary;
+        OverlaySummary summary = results;
         return Answer.fieldsOf("rounds", summary.rounds().size(), "peers", summary.alive());
     }
 
     @Override
     public Map<String, Verdict> verdicts() {
-        List<OverlayRound> rounds = results.summary.rounds();
+        List<OverlayRound> rounds = results.rounds();
         Map<String, Verdict> verdicts = new LinkedHashMap<>();
         checks.forEach((name, value) -> verdicts.put(
                 name + " = " + value,

@@ -1,11 +1,14 @@
 package dev.starling.testbed.overlay;
 
+import java.util.Set;
+
 /**
  * The results of one round.
  *
  * @param number the round's number, from 1
  * @param endedMs the world time at its end
  * @param event the kills and joins before it, or an empty string
+ * @param changes what kinds of change were among those
  * @param alive the number of running peers at its end
  * @param wanted the number of recipients of its message, or of searches started
  * @param possible how many of them could succeed, such as searches for a file that another running peer has
@@ -25,6 +28,7 @@ public record OverlayRound(
         int number,
         double endedMs,
         String event,
+        Set<Change> changes,
         int alive,
         int wanted,
         int possible,
@@ -39,6 +43,14 @@ public record OverlayRound(
         int transfersUnderWay,
         int transfersDone,
         int transfersFailed) {
+    /** A change before a round that the page marks. */
+    public enum Change {
+        /** Peers were killed or cut off, or hostile ones have joined. */
+        FAULT,
+        /** All peers were restarted with another overlay. */
+        RESTART
+    }
+
     /** Returns the fraction of recipients or searches that was reached, or NaN if there were none. */
     public double share() {
         return wanted == 0 ? Double.NaN : (double) reached / wanted;

@@ -82,6 +82,8 @@ public final class Run implements AutoCloseable {
     private static final long WAIT_MS = 15;
     private static final long CLOSE_SECONDS_MAX = 1;
     private static final String ENDED = "the testbed has ended";
+    private static final Answer GIVEN_UP =
+            Answer.refused("stopped waiting for the command; any effects that it has continue");
 
     /** Unwinds the start or a command when the run ends. */
     private static final class Ended extends RuntimeException {
@@ -271,9 +273,8 @@ public final class Run implements AutoCloseable {
     /** Stops waiting for the newest command with this text, whose effects continue. */
     public CompletableFuture<Answer> giveUp(String line) {
         return request(line, normal -> {
-            Answer answer = Answer.refused("stopped waiting for the command; any effects that it has continue");
             for (Command command : running.reversed()) {
-                if (commandsOverlap() && command.line.equals(normal) && conclude(command, answer)) {
+                if (commandsOverlap() && command.line.equals(normal) && conclude(command, GIVEN_UP)) {
                     return CompletableFuture.completedFuture(
                             Answer.of("given-up", Map.of("command", line), "stopped waiting for: " + line));
                 }
@@ -298,7 +299,7 @@ public final class Run implements AutoCloseable {
     private CompletableFuture<Answer> accept(String line, boolean sequential) {
         if (Pace.concerns(line)) {
             Answer answer = executeTimeCommand(line);
-            log.saw(new Observation.Obeyed(elapsed().toNanos(), line, answer.ok(), answer.text()));
+            logResult(line, answer);
             CompletableFuture<Answer> result = CompletableFuture.completedFuture(answer);
             script.userSubmitted(line, result);
             return result;
@@ -316,6 +317,10 @@ public final class Run implements AutoCloseable {
         Answer answer = pace.execute(line);
         refresh(/* urgent= */ true);
         return answer;
+    }
+
+    void pause() {
+        executeTimeCommand("pause");
     }
 
     /** Queues a step. A time command affects only a lesson, because the viewer chooses the speed of all other scenarios. */
@@ -380,13 +385,17 @@ public final class Run implements AutoCloseable {
             if (command.executed.isDone()) {
                 return false;
             }
-            log.saw(new Observation.Obeyed(elapsed().toNanos(), command.line, answer.ok(), answer.text()));
+            logResult(command.line, answer);
             command.executed.complete(answer);
         }
         anyFinished = true;
         // If the queue is full, the driving thread is not waiting.
         var _ = queries.offer(new CompletableFuture<>());
         return true;
+    }
+
+    private void logResult(String line, Answer answer) {
+        log.saw(new Observation.Obeyed(elapsed().toNanos(), line, answer.ok(), answer.text(), answer.equals(GIVEN_UP)));
     }
 
     /** Passes the results to their senders, and returns whether there were any. */

@@ -1,5 +1,6 @@
 package dev.starling.testbed.run;
 
+import dev.starling.internal.core.util.Excerpt;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.run.Run.Event.StepEnded;
 import dev.starling.testbed.run.Scenario.Captions;
@@ -30,6 +31,9 @@ public final class Script {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([a-zA-Z]+)}");
     private static final int NO_STEP = -1;
+
+    /** A repetition simulates the reader's waits again, so it leaves out those of a lesson that has been open for longer. */
+    private static final Duration REPEATED_MAX = Duration.ofMinutes(5);
 
     /** A step or a round that has been submitted. */
     private record Pending(int step, boolean byReader, CompletableFuture<Answer> answer) {}
@@ -144,6 +148,7 @@ public final class Script {
                 && next == done()
                 && next < steps.size()
                 && steps.get(next).line().equals(line)) {
+            rememberCue();
             beginStep(/* byReader= */ true, answer);
             collect();
         } else if (!Pace.concerns(line)) {
@@ -151,6 +156,22 @@ public final class Script {
                 departed = true;
             }
         }
+    }
+
+    /** Moves the next step to the present moment, or to the end of the round that is in progress. */
+    private synchronized void rememberCue() {
+        Cue now = new Cue(run.elapsed().minus(origin), rounds + pending.size());
+        if (now.time().compareTo(REPEATED_MAX) <= 0) {
+            Step step = steps.get(next);
+            steps.set(next, new Step(now, step.line(), step.expect(), step.check(), step.captions()));
+        }
+    }
+
+    /** Returns the scenario with its steps at the moments at which the reader has run them, so that it repeats what the reader saw. */
+    public synchronized Scenario asRead() {
+        return scenario.mode() == Mode.LESSON && !steps.isEmpty()
+                ? new Scenario(scenario.name(), scenario.about(), scenario.setup(), Mode.LESSON, steps, scenario.goal())
+                : scenario;
     }
 
     /** Reports the steps and rounds that have finished. */
@@ -225,11 +246,16 @@ public final class Script {
     private void end() {
         List<Pending> unfinished = List.copyOf(pending);
         pending.clear();
-        unfinished.forEach(each -> finishStep(each, Answer.refused("it was still running when the recording ended")));
+        for (Pending each : unfinished) {
+            String line = steps.get(each.step).line();
+            finishStep(each, Answer.refused("the recording ended during the command " + Excerpt.quote(line)));
+        }
         judge(/* urgent= */ true);
         Scenario.Goal goal = scenario.goal();
         if (!goal.traceHash().isEmpty()) {
             compare(goal.traceHash());
+            // The viewer has come to see this state.
+            run.pause();
         }
         boolean isFile = scenario.mode() == Mode.SCRIPT || scenario.mode() == Mode.LESSON;
         if (isFile
@@ -248,7 +274,7 @@ public final class Script {
                 ? "exactly the same as the recorded run up to this point"
                 : "not the same as the recorded run: other commands were run during the replay, or another version of"
                         + " Starling recorded it";
-        run.log().saw(new Observation.Obeyed(run.elapsed().toNanos(), "replay", same, text));
+        run.log().saw(new Observation.Obeyed(run.elapsed().toNanos(), "replay", same, text, /* givenUp= */ false));
         synchronized (this) {
             failuresAndNamedSteps.add(new Check("replay", new Verdict(same, text), NO_STEP));
             captions.add(new Caption(run.elapsed(), "The replay is " + text + "."));

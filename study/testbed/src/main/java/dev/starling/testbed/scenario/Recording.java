@@ -177,6 +177,10 @@ public final class Recording {
         if (!rate.isMissingNode() && !(rate.isNumber() && rate.asDouble() >= 0 && rate.asDouble() <= 1)) {
             throw new IllegalArgumentException("the recording's traceRate must be from 0 to 1, not " + rate);
         }
+        if (head.path("patienceMs").asLong(0) < 0) {
+            throw new IllegalArgumentException(
+                    "the recording's patienceMs must be at least 0, not " + head.path("patienceMs"));
+        }
         Protocol protocol = protocol(head);
         Setup.Links links = new Setup.Links(
                 Duration.ofNanos(head.path("latencyMinUs").asLong(20_000) * 1000),

@@ -62,7 +62,9 @@ final class OverlayJson {
                         round.latencyMsP50(),
                         round.latencyMsMax(),
                         round.messages(),
-                        round.duplicates());
+                        round.duplicates(),
+                        round.changes().contains(OverlayRound.Change.FAULT),
+                        round.changes().contains(OverlayRound.Change.RESTART));
             }
         });
     }

@@ -13,6 +13,7 @@ import dev.starling.testbed.run.Setup;
 import dev.starling.testbed.scenario.ScenarioLibrary;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import tools.jackson.core.JsonGenerator;
 
@@ -21,12 +22,13 @@ final class RunJson {
     private RunJson() {}
 
     /** Encodes the state of a run, which may still be starting. */
-    static byte[] run(Runs.Current current) {
+    static byte[] run(Runs runs) {
+        Runs.Current current = runs.current();
         Run run = current.run();
         Setup setup = run.setup();
         Script script = run.script();
         // A run that is reported as ready must have finished the steps that it skips.
-        boolean ready = current.shown().isDone();
+        Optional<Run.Stage> starting = runs.startOf(current);
         return JsonBytes.object(json -> {
             json.writeNumberProperty("number", current.number());
             json.writeStringProperty("panel", setup.protocol().kind().name().toLowerCase(Locale.ROOT));
@@ -34,12 +36,9 @@ final class RunJson {
             json.writeStringProperty("command", run.scenario().commandLine());
             json.writeBooleanProperty("simulated", setup.simulated());
             json.writeNumberProperty("seed", setup.seed());
-            if (!ready) {
-                Run.Stage stage = run.stage();
-                JsonBytes.value(
-                        json.writeName("starting"),
-                        Answer.fieldsOf("step", stage.step(), "done", stage.done(), "of", stage.of()));
-            }
+            starting.ifPresent(stage -> JsonBytes.value(
+                    json.writeName("starting"),
+                    Answer.fieldsOf("step", stage.step(), "done", stage.done(), "of", stage.of())));
             if (setup.hasTimeCommands()) {
                 Pace.State pace = run.pace();
                 JsonBytes.value(

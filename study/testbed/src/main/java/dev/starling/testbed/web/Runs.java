@@ -107,6 +107,14 @@ public final class Runs {
         }
     }
 
+    /** Returns how far the start has come, unless a run is ready and no other has been requested in its place. */
+    synchronized Optional<Run.Stage> startOf(Current run) {
+        if (requested != null || !run.shown.equals(taken.shown)) {
+            return Optional.of(new Run.Stage("ending the previous run", 0, 0));
+        }
+        return run.shown.isDone() ? Optional.empty() : Optional.of(run.run.stage());
+    }
+
     /** Adds a client, which receives the events of this run once it is ready, and then those of each later run. */
     synchronized void join(EventStream reader) {
         readers.removeIf(EventStream::closed);

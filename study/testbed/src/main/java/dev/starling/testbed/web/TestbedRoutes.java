@@ -70,7 +70,7 @@ final class TestbedRoutes implements Site {
 
     private WebAnswer read(WebRequest request) {
         return switch (request.path()) {
-            case "/api/run" -> WebAnswer.json(RunJson.run(runs.current()));
+            case "/api/run" -> WebAnswer.json(RunJson.run(runs));
             case "/api/events" -> new WebAnswer.Events(runs::join);
             case "/api/scenarios" ->
                 WebAnswer.json(RunJson.scenarios(runs.current().run()));
@@ -83,7 +83,10 @@ final class TestbedRoutes implements Site {
     }
 
     private static WebAnswer share(Run run) {
-        return WebAnswer.json(JsonBytes.object(json -> json.writeStringProperty("file", Recording.of(run))));
+        return WebAnswer.json(JsonBytes.object(json -> {
+            json.writeStringProperty("file", Recording.of(run));
+            json.writeBooleanProperty("complete", run.commands().size() < Run.RECORDED_MAX);
+        }));
     }
 
     private static WebAnswer spread(WebRequest request) {
@@ -97,7 +100,7 @@ final class TestbedRoutes implements Site {
 
     private WebAnswer change(WebRequest request) {
         UnaryOperator<String> field = name -> JsonBytes.field(request.body(), name);
-        Scenario current = runs.current().run().scenario();
+        Scenario current = runs.current().run().script().asRead();
         return switch (request.path()) {
             case "/api/control" -> command(run -> run.now(field.apply("command")));
             case "/api/give-up" -> command(run -> run.giveUp(field.apply("command")));

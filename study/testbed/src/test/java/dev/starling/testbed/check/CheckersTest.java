@@ -109,7 +109,7 @@ class CheckersTest {
 
     @Test
     void a_message_through_a_cut_is_found() {
-        Observation cut = new Obeyed(1, "partition 0 | 1,2", true, "");
+        Observation cut = new Obeyed(1, "partition 0 | 1,2", true, "", false);
         Sent sent = new Sent(2, 7, 0, 1, "A", 10, "");
         Observation received = new Received(3, sent);
         assertThat(verdict("cuts-hold", "true", cut, sent, received).held()).isFalse();
@@ -127,13 +127,19 @@ class CheckersTest {
         Sent sent = new Sent(3, 7, 0, 1, "A", 10, "");
         Observation received = new Received(4, sent);
         Observation shape = new Asked(2, "topology ring");
-        assertThat(verdict("cuts-hold", "true", new Obeyed(1, "partition 0 | 1,2", true, ""), shape, sent, received)
+        assertThat(verdict(
+                                "cuts-hold",
+                                "true",
+                                new Obeyed(1, "partition 0 | 1,2", true, "", false),
+                                shape,
+                                sent,
+                                received)
                         .held())
                 .isFalse();
         assertThat(verdict(
                                 "cuts-hold",
                                 "true",
-                                new Obeyed(1, "cut 0 1", true, ""),
+                                new Obeyed(1, "cut 0 1", true, "", false),
                                 new Sent(1, 8, 0, 1, "A", 10, ""),
                                 shape,
                                 sent,
@@ -181,7 +187,7 @@ class CheckersTest {
 
     @Test
     void a_time_command_does_not_concern_the_cuts() {
-        assertThat(verdict("cuts-hold", "true", new Obeyed(1, "pause", true, "")))
+        assertThat(verdict("cuts-hold", "true", new Obeyed(1, "pause", true, "", false)))
                 .isEqualTo(Verdict.broken("nothing was cut"));
     }
 }

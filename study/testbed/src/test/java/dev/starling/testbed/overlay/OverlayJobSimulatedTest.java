@@ -83,7 +83,7 @@ class OverlayJobSimulatedTest {
             assertThat(job.start()).isTrue();
             List<OverlayRound> rounds = Stream.generate(job::round).limit(5).toList();
             assertThat(rounds).anyMatch(round -> round.latencyMsMax() > 200);
-            assertThat(job.problems()).isEmpty();
+            assertThat(job.summary().problems()).isEmpty();
         }
     }
 

@@ -94,7 +94,8 @@ class RunTest {
 
     @Test
     void a_pause_is_a_step_of_a_lesson_whether_the_reader_runs_it_or_skips_it() {
-        Scenario lesson = ScenarioFile.parse("{name: pause, lesson: true, world: simulated, peers: 2, event: [{at: 1s, do: pause}]}");
+        Scenario lesson = ScenarioFile.parse(
+                "{name: pause, lesson: true, world: simulated, peers: 2, event: [{at: 1s, do: pause}]}");
         try (SimulatedRun read = SimulatedRun.start(lesson);
                 SimulatedRun skipped = SimulatedRun.start(lesson)) {
             read.obey("speed 2");
@@ -121,6 +122,30 @@ class RunTest {
             testbed.obey(lineOf(lesson, 1));
 
             assertThat(testbed.run().script().done()).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("lessons")
+    void going_back_repeats_the_steps_at_the_moments_at_which_the_reader_ran_them(Scenario lesson) {
+        try (SimulatedRun read = SimulatedRun.start(lesson)) {
+            read.obey("speed max");
+            read.turn(70);
+            read.obey(lineOf(lesson, 0));
+            read.turn(30);
+            read.obey(lineOf(lesson, 1));
+
+            try (SimulatedRun again = SimulatedRun.start(read.run().script().asRead())) {
+                again.run().skip(2);
+
+                assertThat(read.run().commands())
+                        .startsWith(again.run().commands().toArray(Run.Moment[]::new));
+                assertThat(again.steps())
+                        .map(Run.Event.StepEnded::answer)
+                        .isEqualTo(read.steps().stream()
+                                .map(Run.Event.StepEnded::answer)
+                                .toList());
+            }
         }
     }
 
@@ -155,6 +180,7 @@ class RunTest {
 
             try (SimulatedRun replay = SimulatedRun.play(Recording.parse(recording))) {
                 assertThat(replay.run().script().held()).isTrue();
+                assertThat(replay.run().pace().paused()).isTrue();
                 assertThat(replay.steps()).map(Run.Event.StepEnded::answer).containsSubsequence(first, last);
                 assertThat(Recording.of(replay.run()).lines()).containsExactlyElementsOf(recording);
             }

@@ -8,6 +8,7 @@ import dev.starling.testbed.overlay.OverlayRound;
 import dev.starling.testbed.run.Scenario;
 import dev.starling.testbed.run.Script;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,7 +100,7 @@ class EmptyScenariosTest {
 
     @Test
     void an_overlay_has_not_healed_if_there_was_nothing_to_reach() {
-        OverlayRound empty = new OverlayRound(1, 0, "kill 90%", 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        OverlayRound empty = new OverlayRound(1, 0, "kill 90%", Set.of(), 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
         assertThat(OverlayChecks.judge("healed-within", "5", List.of(empty)).held())
                 .isFalse();
     }

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.SimulatedRun;
 import dev.starling.testbed.Topology;
+import dev.starling.testbed.demo.DemoKind;
 import dev.starling.testbed.live.PeersProtocol;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.overlay.OverlayKind;
+import dev.starling.testbed.overlay.OverlayProtocol;
+import dev.starling.testbed.overlay.OverlaySettings;
 import dev.starling.testbed.run.Protocol;
 import dev.starling.testbed.run.Scenario;
 import dev.starling.testbed.run.Setup;
@@ -19,11 +23,29 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A recording is made again with the same outcome, to the last datagram. */
 class ReplayTest {
     private record Recorded(List<String> lines, List<Observation> traffic) {}
+
+    static Stream<Protocol> protocolsWithoutDefaults() {
+        return Stream.of(
+                new PeersProtocol(
+                        MainJob.Transport.TCP, Topology.parse("ring"), Duration.ofSeconds(7), /* banks= */ false),
+                new OverlayProtocol(OverlayKind.GNUTELLA, OverlaySettings.GnutellaVersion.parse("0.6")),
+                DemoKind.parse("tree"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("protocolsWithoutDefaults")
+    void the_header_keeps_every_setting(Protocol protocol) {
+        Setup.Links links = new Setup.Links(Duration.ofMillis(3), Duration.ofMillis(9), 0.25, "srp-30", 64_000);
+        Setup setup = new Setup(protocol, 9, 17, /* simulated= */ true, links, 0.5);
+
+        assertThat(Recording.parse(List.of(Recording.head(setup))).setup()).isEqualTo(setup);
+    }
 
     private static Recorded record(MainJob.Transport transport) {
         Protocol protocol =
@@ -105,7 +127,7 @@ class ReplayTest {
         try (SimulatedRun replay = SimulatedRun.play(scenario)) {
             assertThat(replay.world().elapsed()).isEqualTo(Duration.ofMillis(5001));
             assertThat(replay.steps().getFirst().answer().text())
-                    .isEqualTo("it was still running when the recording ended");
+                    .startsWith("the recording ended during the command \"");
         }
     }
 

@@ -1,5 +1,5 @@
 // The controls: their commands, their availability, and the log of results.
-import { store, live, onChange, changed, seconds, wasAbandoned } from './store.js';
+import { store, live, onChange, changed, seconds } from './store.js';
 import { post, isSaved, look } from './api.js';
 import { send, hasEnded, isTimeCommand, markChanged, replaceRun } from './run.js';
 import { element } from './tables.js';
@@ -153,7 +153,7 @@ for (const side of ['a', 'b']) {
 $('loss').addEventListener('input', () => { $('loss-out').textContent = value('loss') + ' %'; });
 
 /** Logs the start or the result of a command. */
-function log(timeNs, command, ok, text) {
+function log(timeNs, command, ok, text, givenUp) {
   const list = $('log');
   const begins = ok === undefined;
   let entry = begins ? null : [...list.querySelectorAll('.under-way')].findLast(each => each.dataset.asked === command);
@@ -171,6 +171,7 @@ function log(timeNs, command, ok, text) {
     entry.lastChild.before(giveUp(command));
   }
   entry.lastChild.textContent = begins ? 'in progress …' : text;
+  entry.toggleAttribute('data-refused', !begins && !ok && !givenUp);
   entry.dataset.told = !begins && ok ? text : '';
   entry.lastChild.className = ok === false ? 'no' : '';
   while (list.children.length > 60) {
@@ -190,7 +191,7 @@ function progress() {
   const left = [...live.items.values()].sort((one, other) => one.publishedNs - other.publishedNs || one.last - other.last);
   for (const entry of [...$('log').querySelectorAll('[data-asked^=publish]')].reverse()) {
     const underWay = entry.className === 'under-way';
-    const refused = !underWay && !entry.dataset.told && !wasAbandoned(entry.lastChild.textContent);
+    const refused = entry.hasAttribute('data-refused');
     const sinceNs = Number(entry.dataset.since);
     const at = refused ? -1 : left.findIndex(each => each.publishedNs >= sinceNs && each.publishedNs < sinceNs + BEGINS_WITHIN_NS && entry.dataset.asked.endsWith(each.text));
     const [its] = at < 0 ? [] : left.splice(at, 1);

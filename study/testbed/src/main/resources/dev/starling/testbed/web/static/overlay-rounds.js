@@ -4,7 +4,7 @@ import { placesOf } from './overlay-shown.js';
 import { withLateResponses } from './overlay-kademlia.js';
 import * as timeline from './timeline.js';
 
-const FAULTS = /killed|^a partition|, a partition|hostile/;
+const [HAD_FAULT, WAS_RESTARTED] = [11, 12]; // Columns of a round's row.
 let kept = []; // The pictures at the end of each round.
 let held = []; // The same, frozen while an earlier time is shown.
 let reading = null; // The list for which a request is in flight.
@@ -56,7 +56,7 @@ export async function readRounds(live, restarted) {
   reading = reading === mine ? null : reading;
   if (answer && mine === kept) {
     for (const round of answer.rounds) {
-      kept.push({ ...withLateResponses(round), over: true, known: placesOf(round, rowOf(round)[1].includes(' peers restart with ') ? null : kept.at(-1)) });
+      kept.push({ ...withLateResponses(round), over: true, known: placesOf(round, rowOf(round)[WAS_RESTARTED] ? null : kept.at(-1)) });
     }
     kept.splice(0, kept.findIndex(round => rowOf(round)[0] >= answer.first));
     if (from === 1) {
@@ -71,7 +71,7 @@ export const offerRounds = show => timeline.use({
   show, nowNs: () => liveNs, range: () => rangeOf(kept) ?? [0, 0], known: () => rangeOf(held), prepare: () => { held = [...kept]; },
   marks: () => (timeline.isPast() ? held : kept).map(round => {
     const [number, happened] = rowOf(round);
-    return { timeNs: ns(round.beganMs), text: `round ${number}${happened && ': ' + happened}`, shape: happened ? 'command' : 'tick', colour: !happened ? 'dim' : FAULTS.test(happened) ? 'bad' : 'good' };
+    return { timeNs: ns(round.beganMs), text: `round ${number}${happened && ': ' + happened}`, shape: happened ? 'command' : 'tick', colour: !happened ? 'dim' : rowOf(round)[HAD_FAULT] ? 'bad' : 'good' };
   }),
   replayLatest: () => lastRound() && timeline.replay(ns(lastRound().beganMs), lastedNs(lastRound()) || 5e8),
   advance(timeNs, wallNs, speed) {

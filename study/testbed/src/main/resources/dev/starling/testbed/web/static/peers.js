@@ -54,7 +54,7 @@ names.forEach((name, index) => {
 
 const paces = []; // Recent samples of world time against wall time.
 
-/** Shows a warning if the page or the machine cannot keep up. */
+/** Shows a warning if the machine cannot keep up. */
 function behind() {
   const now = { wallMs: performance.now(), timeNs: store.timeNs, key: `${store.clock.paused} ${store.clock.speed} ${store.past} ${live.generation}` };
   if (paces.length && paces.at(-1).key !== now.key) {
@@ -67,15 +67,8 @@ function behind() {
   const wall = now.wallMs - paces[0].wallMs;
   const wanted = store.clock.speed;
   const pace = wall > 2000 ? (now.timeNs - paces[0].timeNs) / 1e6 / wall : wanted;
-  const words = [];
-  if (!store.past && !hasEnded() && store.clock.simulated && !store.clock.paused && Number.isFinite(wanted) && pace < .7 * wanted) {
-    words.push(`${pace.toFixed(pace < .1 ? 3 : 1)}× of ${wanted}×: this machine cannot keep up`);
-  }
-  if (store.missed > 0) {
-    words.push(`${Math.max(1, Math.round(100 * store.missed / Math.max(1, store.next)))} % of the events arrived too quickly to be counted`);
-  }
-  $('behind').textContent = $('behind').title = words.join('; ');
-  $('behind').hidden = !words.length;
+  $('behind').hidden = store.past || hasEnded() || !store.clock.simulated || store.clock.paused || !Number.isFinite(wanted) || !(pace < .7 * wanted);
+  $('behind').textContent = $('behind').title = $('behind').hidden ? '' : `${pace.toFixed(pace < .1 ? 3 : 1)}× of ${wanted}×: this machine cannot keep up`;
 }
 
 function head() {

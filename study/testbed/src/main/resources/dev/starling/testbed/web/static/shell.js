@@ -20,7 +20,7 @@ const STATES = {
   on: 'live', saved: 'a saved run', off: 'reconnecting', silent: 'not responding', ended: 'the testbed has ended', refused: 'no token',
   failed: 'error in this page: reload it',
 };
-const SHARED_MAX = 10_000;
+const FILE_BYTES_MAX = 1_000_000;
 let panel = null;
 let panelName = null;
 let connection = 'on';
@@ -153,11 +153,11 @@ const decode = text => new TextDecoder().decode(Uint8Array.from(atob(text.replac
 
 /** Shows a recording that the user has received, or else that of this run. */
 async function share(received) {
-  const text = received ?? (await get('/api/share')).file;
+  const { file: text, complete = true } = received ? { file: received } : await get('/api/share');
   $('share-file').value = text;
   $('share-link').value = `${location.origin}/#replay=${encode(text)}`;
-  $('share-problem').textContent = !received && text.split('\n').length > SHARED_MAX + 2 ? `The recording contains only the first ${SHARED_MAX} commands.` : '';
-  $('share-what').textContent = 'The recording contains the run’s settings and each command with its time. ' + (received ? 'A simulated run replays exactly.' : run?.simulated
+  $('share-problem').textContent = complete ? '' : 'This run has too many commands, so the recording contains only its first part. Use --record FILE for long runs.';
+  $('share-what').textContent = 'The recording contains the run’s settings and each command with its time. ' + (received || !complete ? 'A complete recording of a simulated run replays exactly.' : run?.simulated
     ? 'It replays exactly, on any testbed’s page or with ./starling testbed replay FILE. The link contains no token, so it works only in a browser that has already opened a testbed at this address.'
     : 'A replay on real sockets runs the same commands at the same times, but its results may differ.');
   $('dialog-share').showModal();
@@ -169,7 +169,10 @@ function copyLink() {
 }
 
 $('file').addEventListener('change', async () => {
-  $('share-file').value = (await $('file').files[0]?.text())?.slice(0, 1_000_000) ?? $('share-file').value;
+  const [chosen] = $('file').files;
+  const fits = chosen.size <= FILE_BYTES_MAX;
+  $('share-problem').textContent = fits ? '' : `${chosen.name} is too large for this page. Replay it with ./starling testbed replay FILE.`;
+  $('share-file').value = fits ? await chosen.text() : '';
   $('file').value = '';
 });
 

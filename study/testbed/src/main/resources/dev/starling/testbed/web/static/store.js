@@ -11,7 +11,7 @@ const ASKED_ROWS_MAX = 120;
 export const live = {
   run: {}, clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, sinceNs: 0, generation: -1,
   peers: new Map(), links: new Map(), seeds: new Map(), seedLinks: [], proxied: [], cut: [], parts: new Map(), cutPairs: new Set(),
-  traffic: [], lost: {}, drops: {}, items: new Map(), summary: {}, series: [], missed: 0, next: 0,
+  traffic: [], lost: {}, drops: {}, items: new Map(), summary: {}, series: [], next: 0,
   conditions: { topology: '', loss: 0 }, missing: new Map(), dead: new Map(),
   former: new Map(), firstConditions: {}, controls: [], controlsSinceNs: 0,
 };
@@ -51,7 +51,6 @@ export function take(event) {
   live.timeNs = event.timeNs;
   live.clock = event.clock;
   live.clock.speed ??= Infinity;
-  live.missed = event.missed;
   live.next = event.next;
   live.sinceNs = event.sinceNs;
   takeControls(event);
@@ -131,18 +130,15 @@ export const lastAction = () => live.controls.findLast(({ ok, command }) => ok &
 /** Returns whether an event reports a command that started after a time, from any source, and so outdates a result of that time. */
 export const outdates = (event, timeNs) => (event?.begun ?? []).some(([startNs, command]) => startNs > timeNs && !isTimeCommand(command));
 
-/** Returns whether a command's result says only that the user stopped waiting for it. */
-export const wasAbandoned = text => text.startsWith('stopped waiting');
-
 /** Records commands with their start and end times. A refusal voids a command, but giving up waiting does not. */
 function takeControls(event) {
-  for (const [timeNs, command, ok, text] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
+  for (const [timeNs, command, ok, , givenUp] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
     if (ok === undefined) {
       live.controls.push({ timeNs, command, ok: true });
     } else {
       const asked = live.controls.findLast(each => each.command === command && each.endNs === undefined);
       if (asked) {
-        Object.assign(asked, { endNs: timeNs, ok: Boolean(ok) || wasAbandoned(text) });
+        Object.assign(asked, { endNs: timeNs, ok: Boolean(ok || givenUp) });
       }
     }
   }
