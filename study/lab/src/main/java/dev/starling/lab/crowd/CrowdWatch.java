@@ -8,7 +8,7 @@ package dev.starling.lab.crowd;
  */
 public interface CrowdWatch<M, E> {
     /** Called when a message is sent, whether or not it arrives. */
-    void sent(int from, int to, M message);
+    default void sent(int from, int to, M message) {}
 
     /** Called when a machine emits an event. */
     void event(int peer, int tick, E event);

@@ -210,9 +210,6 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
     }
 
     @Override
-    public void sent(int from, int to, KadFrame message) {}
-
-    @Override
     public void event(int peer, int tick, KadOutput.Tell event) {
         if (event.news() instanceof DhtEvent.Done || event.news() instanceof DhtEvent.Failed) {
             PendingQuery query = pendingQueries.remove(event.quest());

@@ -65,9 +65,6 @@ public final class HyParViewNetwork extends MembershipNetwork implements CrowdWa
     }
 
     @Override
-    public void sent(int from, int to, MembershipFrame message) {}
-
-    @Override
     public void event(int peer, int tick, Object event) {
         if (event instanceof MembershipEvent change) {
             tally.event(tick, change);

@@ -1,11 +1,7 @@
 package dev.starling.lab.membership;
 
-import dev.starling.lab.crowd.Crowd;
-import dev.starling.lab.crowd.CrowdWatch;
 import dev.starling.lab.crowd.Links;
 import dev.starling.lab.crowd.RunSeeds;
-import dev.starling.overlay.membership.MembershipCommand;
-import dev.starling.overlay.membership.MembershipEvent;
 import dev.starling.overlay.membership.swim.SwimConfig;
 import dev.starling.overlay.membership.swim.SwimMachine;
 import dev.starling.overlay.membership.swim.SwimMessage;
@@ -15,29 +11,11 @@ import java.util.function.ObjDoubleConsumer;
 import java.util.stream.IntStream;
 
 /** A simulated network that runs SWIM. All peers know each other from the start, and their periods are synchronized. */
-public final class SwimNetwork extends MembershipNetwork implements CrowdWatch<SwimMessage, MembershipEvent> {
+public final class SwimNetwork extends DatagramNetwork<SwimMessage, SwimMachine> {
     private static final int SAMPLES = 400;
 
-    private final SwimMachine[] machines;
-    private final Crowd<SwimMessage, MembershipCommand, MembershipEvent> crowd;
-
     public SwimNetwork(RunSeeds seeds, int peers, Links links, SwimConfig config, FailureDetectionStats tally) {
-        super(tally);
-        machines = new SwimMachine[peers];
-        crowd = new Crowd<>(
-                seeds,
-                peers,
-                links,
-                p -> {
-                    machines[p] = new SwimMachine(config, p, peers, 0);
-                    return machines[p];
-                },
-                this);
-    }
-
-    @Override
-    public Crowd<?, ?, ?> crowd() {
-        return crowd;
+        super(seeds, peers, links, p -> new SwimMachine(config, p, peers, 0), tally);
     }
 
     @Override
@@ -46,19 +24,14 @@ public final class SwimNetwork extends MembershipNetwork implements CrowdWatch<S
     }
 
     @Override
-    public void join(int peer, int contact) {
-        crowd.command(peer, new MembershipCommand.Join(contact));
-    }
-
-    @Override
     int[] view(int peer) {
-        return IntStream.range(0, machines.length)
+        return IntStream.range(0, machines.size())
                 .filter(other -> knows(peer, other))
                 .toArray();
     }
 
     private boolean knows(int peer, int other) {
-        return peer != other && machines[peer].believesAlive(other);
+        return peer != other && machines.get(peer).believesAlive(other);
     }
 
     /**
@@ -67,14 +40,14 @@ public final class SwimNetwork extends MembershipNetwork implements CrowdWatch<S
      */
     @Override
     public void measure(ObjDoubleConsumer<String> outcome, String suffix, SplittableRandom random) {
-        int[] living = IntStream.range(0, machines.length).filter(crowd::alive).toArray();
+        int[] living = IntStream.range(0, machines.size()).filter(crowd::alive).toArray();
         double entries = 0;
         double dead = 0;
         int step = Math.max(1, living.length / SAMPLES);
         int sampled = 0;
         for (int i = 0; i < living.length; i += step) {
             sampled++;
-            for (int other = 0; other < machines.length; other++) {
+            for (int other = 0; other < machines.size(); other++) {
                 if (knows(living[i], other)) {
                     entries += crowd.alive(other) ? 1 : 0;
                     dead += crowd.alive(other) ? 0 : 1;
@@ -155,13 +128,5 @@ public final class SwimNetwork extends MembershipNetwork implements CrowdWatch<S
         outcome.accept("detectionPeriods", tally.firstDetectionPeriods());
         outcome.accept("verdictPeriods", tally.firstVerdictPeriods());
         outcome.accept("lastVerdictPeriods", tally.lastVerdictPeriods());
-    }
-
-    @Override
-    public void sent(int from, int to, SwimMessage message) {}
-
-    @Override
-    public void event(int peer, int tick, MembershipEvent event) {
-        tally.event(tick, event);
     }
 }

@@ -3,7 +3,6 @@ package dev.starling.lab.simulations;
 import dev.starling.core.Bytes;
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.crowd.Crowd;
-import dev.starling.lab.crowd.CrowdWatch;
 import dev.starling.lab.crowd.Links;
 import dev.starling.lab.crowd.RunSeeds;
 import dev.starling.lab.experiment.Experiment;
@@ -88,15 +87,7 @@ public final class Comparison {
             PeerRoles cast = new PeerRoles(seeds, peers, dead);
             int[] reached = new int[1];
             Crowd<UnicastMessage, Publish, Delivered> crowd =
-                    new Crowd<>(seeds, peers, Links.UNIT, p -> new UnicastMachine(p, peers), new CrowdWatch<>() {
-                        @Override
-                        public void sent(int from, int to, UnicastMessage message) {}
-
-                        @Override
-                        public void event(int peer, int tick, Delivered event) {
-                            reached[0]++;
-                        }
-                    });
+                    new Crowd<>(seeds, peers, Links.UNIT, p -> new UnicastMachine(p, peers), (_, _, _) -> reached[0]++);
             cast.killIn(crowd);
             crowd.command(cast.source(), new Publish(new Item(1, Bytes.EMPTY)));
             crowd.run(2);

@@ -118,9 +118,6 @@ public final class FloodExperiment extends Simulation implements Experiment {
         private long lastHops;
 
         @Override
-        public void sent(int from, int to, FloodMessage message) {}
-
-        @Override
         public void event(int peer, int tick, Delivered event) {
             int hop = event.hops();
             if (hop >= byHop.length) {

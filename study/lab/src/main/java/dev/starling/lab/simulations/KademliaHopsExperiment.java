@@ -89,9 +89,6 @@ public record KademliaHopsExperiment(int peers, int paths, int lookups) implemen
         }
 
         @Override
-        public void sent(int from, int to, LookupNode.Frame message) {}
-
-        @Override
         public void event(int peer, int tick, Lookup<Integer> event) {
             last = event;
         }

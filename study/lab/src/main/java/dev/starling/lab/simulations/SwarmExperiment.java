@@ -238,9 +238,6 @@ public final class SwarmExperiment extends Simulation implements Experiment {
         }
 
         @Override
-        public void sent(int from, int to, SwarmingMessage message) {}
-
-        @Override
         public void event(int peer, int tick, SwarmingEvent event) {
             switch (event) {
                 case SwarmingEvent.Got e -> {

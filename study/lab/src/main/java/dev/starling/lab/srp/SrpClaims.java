@@ -12,6 +12,9 @@ import dev.starling.lab.experiment.Plot;
 import dev.starling.lab.experiment.Simulation;
 import dev.starling.lab.experiment.Survey;
 import dev.starling.lab.experiment.Syntax;
+import dev.starling.lab.srp.LargeMessageExperiment.Result;
+import dev.starling.lab.srp.SpreadExperiment.StableResult;
+import dev.starling.lab.srp.StoreAndForwardExperiment.Day;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -149,6 +153,27 @@ public final class SrpClaims extends Simulation implements Survey {
             output = report;
         }
 
+        /** The runs of one experiment, whose means are reported with a common prefix and source. */
+        private final class Means<T> {
+            private final String prefix;
+            private final String source;
+            private final List<T> runs;
+
+            Means(String prefix, String source, List<T> runs) {
+                this.prefix = prefix;
+                this.source = source;
+                this.runs = runs;
+            }
+
+            void value(String name, String what, ToDoubleFunction<T> of, String unit, Measurement.Target aim) {
+                report(name, prefix + what, source, mean(runs, of), unit, aim, runs.size());
+            }
+
+            void percent(String name, String what, ToDoubleFunction<T> share, Measurement.Target aim) {
+                report(name, prefix + what, source, 100 * mean(runs, share), "%", aim, runs.size());
+            }
+        }
+
         void measure(Part part) {
             switch (part) {
                 case SPREAD -> spread();
@@ -213,53 +238,44 @@ public final class SrpClaims extends Simulation implements Survey {
 
         private void spread() {
             Plot plot = plot("Subscribers that have a message", "seconds since it was published");
-            List<SpreadExperiment.StableResult> smallest = List.of();
+            List<StableResult> smallest = List.of();
             for (int size : sizes()) {
                 int runs = runsAt(size);
-                List<SpreadExperiment.StableResult> all =
-                        series(among(size) + "spreading", runs, seed -> SpreadExperiment.runWithoutChurn(size, seed));
                 String at = among(size);
-                double complete = 100 * mean(all, run -> run.inTime() == 1 ? 1 : 0);
-                double idle = mean(all, SpreadExperiment.StableResult::idleDatagrams);
-                report(
-                        "complete-" + size,
-                        at + "runs with complete delivery within 2.5 s",
-                        DOCUMENT,
-                        complete,
-                        "%",
-                        atLeast(99),
-                        runs);
-                report(
-                        "last-" + size,
-                        at + "time to the last delivery",
-                        OURS,
-                        mean(all, SpreadExperiment.StableResult::lastS),
-                        "s",
-                        atMost(1),
-                        runs);
-                double extra = mean(all, SpreadExperiment.StableResult::extraDatagrams);
-                report("extra-" + size, at + "extra datagrams per peer and message", OURS, extra, "", atMost(3), runs);
-                report("idle-" + size, at + "idle datagrams per peer and second", OURS, idle, "", atMost(2), runs);
-                report(
+                List<StableResult> all =
+                        series(at + "spreading", runs, seed -> SpreadExperiment.runWithoutChurn(size, seed));
+                new Means<>(at, DOCUMENT, all)
+                        .percent(
+                                "complete-" + size,
+                                "runs with complete delivery within 2.5 s",
+                                run -> run.inTime() == 1 ? 1 : 0,
+                                atLeast(99));
+                Means<StableResult> ours = new Means<>(at, OURS, all);
+                ours.value("last-" + size, "time to the last delivery", StableResult::lastS, "s", atMost(1));
+                ours.value(
+                        "extra-" + size,
+                        "extra datagrams per peer and message",
+                        StableResult::extraDatagrams,
+                        "",
+                        atMost(3));
+                ours.value(
+                        "idle-" + size,
+                        "idle datagrams per peer and second",
+                        StableResult::idleDatagrams,
+                        "",
+                        atMost(2));
+                ours.value(
                         "idle-bytes-" + size,
-                        at + "idle bytes per peer and second",
-                        OURS,
-                        mean(all, SpreadExperiment.StableResult::idleBytes),
+                        "idle bytes per peer and second",
+                        StableResult::idleBytes,
                         "B",
-                        atMost(600),
-                        runs);
+                        atMost(600));
                 if (smallest.isEmpty()) {
                     smallest = all;
                 } else {
-                    double ratio = idle / mean(smallest, SpreadExperiment.StableResult::idleDatagrams);
-                    report(
-                            "idle-ratio-" + size,
-                            at + "idle traffic relative to " + peers,
-                            OURS,
-                            ratio,
-                            "",
-                            new Measurement.Target(0.8, 1.2),
-                            runs);
+                    double ratio = mean(all, StableResult::idleDatagrams) / mean(smallest, StableResult::idleDatagrams);
+                    Measurement.Target aim = new Measurement.Target(0.8, 1.2);
+                    report("idle-ratio-" + size, at + "idle traffic relative to " + peers, OURS, ratio, "", aim, runs);
                 }
                 addCurve(plot, size, all);
             }
@@ -270,7 +286,7 @@ public final class SrpClaims extends Simulation implements Survey {
             return plots.getLast();
         }
 
-        private static void addCurve(Plot plot, int size, List<SpreadExperiment.StableResult> runs) {
+        private static void addCurve(Plot plot, int size, List<StableResult> runs) {
             List<Double> delays =
                     runs.stream().flatMap(run -> run.delaysS().stream()).toList();
             double[] times = IntStream.rangeClosed(0, CURVE_STEPS)
@@ -289,15 +305,9 @@ public final class SrpClaims extends Simulation implements Survey {
                     String what = among(size) + "delivered within 5 s at " + percent + " % churn per minute";
                     List<Double> all =
                             series(what, runs, seed -> SpreadExperiment.runWithChurn(size, percent / 100.0, seed));
+                    double delivered = 100 * mean(all, share -> share);
                     String source = percent == 1000 ? DOCUMENT + ": 50 %" : OURS;
-                    report(
-                            "churn-" + percent + "-" + size,
-                            what,
-                            source,
-                            100 * mean(all, share -> share),
-                            "%",
-                            atLeast(95),
-                            runs);
+                    report("churn-" + percent + "-" + size, what, source, delivered, "%", atLeast(95), runs);
                 }
             }
         }
@@ -312,42 +322,17 @@ public final class SrpClaims extends Simulation implements Survey {
             String title = Measurement.number(size) + (floodBytes == 0 ? " peers" : " peers, caches full");
             String at = title + ": ";
             int packets = Math.min(PACKETS, size);
-            StoreAndForwardExperiment.Day day = series(
-                            at + "a day", 1, seed -> StoreAndForwardExperiment.run(size, packets, floodBytes, seed))
-                    .getFirst();
-            report(
-                    name + "-found",
-                    at + "of " + Measurement.number(packets) + " packets for 36 h, found after 24 h",
-                    DOCUMENT,
-                    day.found(),
-                    "",
-                    atLeast(packets),
-                    1);
-            report(
-                    name + "-outlived",
-                    at + "copies cached past their expiry",
-                    DOCUMENT,
-                    (double) day.outlived(),
-                    "",
-                    atMost(0),
-                    1);
-            report(
-                    name + "-replication",
-                    at + "peers that store a packet",
-                    OURS,
-                    100 * day.replication(),
-                    "%",
-                    NONE,
-                    1);
-            report(
-                    name + "-transmissions",
-                    at + "transmissions per packet and peer",
-                    OURS,
-                    day.transmissions(),
-                    "",
-                    NONE,
-                    1);
-            report(name + "-fullness", at + "use of the 16 MB cache", OURS, 100 * day.fullness(), "%", NONE, 1);
+            List<Day> days =
+                    series(at + "a day", 1, seed -> StoreAndForwardExperiment.run(size, packets, floodBytes, seed));
+            Means<Day> original = new Means<>(at, DOCUMENT, days);
+            String found = "of " + Measurement.number(packets) + " packets for 36 h, found after 24 h";
+            original.value(name + "-found", found, Day::found, "", atLeast(packets));
+            original.value(name + "-outlived", "copies cached past their expiry", Day::outlived, "", atMost(0));
+            Means<Day> ours = new Means<>(at, OURS, days);
+            ours.percent(name + "-replication", "peers that store a packet", Day::replication, NONE);
+            ours.value(name + "-transmissions", "transmissions per packet and peer", Day::transmissions, "", NONE);
+            ours.percent(name + "-fullness", "use of the 16 MB cache", Day::fullness, NONE);
+            Day day = days.getFirst();
             plot.line(
                     title,
                     IntStream.rangeClosed(1, day.copies().size())
@@ -358,88 +343,26 @@ public final class SrpClaims extends Simulation implements Survey {
 
         private void large() {
             int runs = Math.max(1, fullRuns / ATTACKS_RARER);
-            List<LargeMessageExperiment.Result> all =
-                    series("1 MiB", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ false, seed));
-            String at = "1 MiB to 50 subscribers: ";
-            report(
-                    "large-reached",
-                    at + "delivered",
+            Means<Result> fast = new Means<>(
+                    "1 MiB to 50 subscribers: ",
                     OURS,
-                    100 * mean(all, LargeMessageExperiment.Result::reached),
-                    "%",
-                    atLeast(100),
-                    runs);
-            report(
-                    "large-last",
-                    at + "time to the last delivery",
+                    series("1 MiB", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ false, seed)));
+            fast.percent("large-reached", "delivered", Result::reached, atLeast(100));
+            fast.value("large-last", "time to the last delivery", Result::lastS, "s", NONE);
+            fast.percent("large-word", "a later short message arrives first", Result::wordFirst, atLeast(100));
+            fast.value("large-copies", "copies per fragment and subscriber", Result::copies, "", atMost(4));
+            fast.value("large-asked", "fragments requested per subscriber", Result::asked, "", NONE);
+            Means<Result> slow = new Means<>(
+                    "1 MiB, 8 Mbit/s uplinks: ",
                     OURS,
-                    mean(all, LargeMessageExperiment.Result::lastS),
-                    "s",
-                    NONE,
-                    runs);
-            report(
-                    "large-word",
-                    at + "a later short message arrives first",
-                    OURS,
-                    100 * mean(all, LargeMessageExperiment.Result::wordFirst),
-                    "%",
-                    atLeast(100),
-                    runs);
-            report(
-                    "large-copies",
-                    at + "copies per fragment and subscriber",
-                    OURS,
-                    mean(all, LargeMessageExperiment.Result::copies),
-                    "",
-                    atMost(4),
-                    runs);
-            report(
-                    "large-asked",
-                    at + "fragments requested per subscriber",
-                    OURS,
-                    mean(all, LargeMessageExperiment.Result::asked),
-                    "",
-                    NONE,
-                    runs);
-            slowLines(runs);
-        }
-
-        private void slowLines(int runs) {
-            List<LargeMessageExperiment.Result> all =
-                    series("1 MiB, slow uplinks", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ true, seed));
-            String at = "1 MiB, 8 Mbit/s uplinks: ";
-            report(
-                    "slow-reached",
-                    at + "delivered",
-                    OURS,
-                    100 * mean(all, LargeMessageExperiment.Result::reached),
-                    "%",
-                    atLeast(100),
-                    runs);
-            report(
-                    "slow-last",
-                    at + "time to the last delivery",
-                    OURS,
-                    mean(all, LargeMessageExperiment.Result::lastS),
-                    "s",
-                    NONE,
-                    runs);
-            report(
-                    "slow-word",
-                    at + "delay of a concurrent short message",
-                    OURS,
-                    mean(all, LargeMessageExperiment.Result::wordLastS),
-                    "s",
-                    atMost(1),
-                    runs);
-            report(
-                    "slow-overflow",
-                    at + "dropped by full queues",
-                    OURS,
-                    100 * mean(all, LargeMessageExperiment.Result::overflow),
-                    "%",
-                    atMost(5),
-                    runs);
+                    series(
+                            "1 MiB, slow uplinks",
+                            runs,
+                            seed -> LargeMessageExperiment.run(50, /* slow= */ true, seed)));
+            slow.percent("slow-reached", "delivered", Result::reached, atLeast(100));
+            slow.value("slow-last", "time to the last delivery", Result::lastS, "s", NONE);
+            slow.value("slow-word", "delay of a concurrent short message", Result::wordLastS, "s", atMost(1));
+            slow.percent("slow-overflow", "dropped by full queues", Result::overflow, atMost(5));
         }
 
         private void attacks() {

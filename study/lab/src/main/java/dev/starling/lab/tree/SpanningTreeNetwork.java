@@ -1,55 +1,16 @@
 package dev.starling.lab.tree;
 
-import dev.starling.lab.crowd.Crowd;
-import dev.starling.lab.crowd.CrowdWatch;
 import dev.starling.lab.crowd.Graph;
 import dev.starling.lab.crowd.RunSeeds;
-import dev.starling.overlay.epidemic.Publish;
 import dev.starling.overlay.tree.stp.SpanningTreeConfig;
 import dev.starling.overlay.tree.stp.SpanningTreeEvent;
 import dev.starling.overlay.tree.stp.SpanningTreeMachine;
 import dev.starling.overlay.tree.stp.SpanningTreeMessage;
 
 /** A simulated network that runs the Spanning Tree Protocol (802.1D) with the standard timers. */
-public final class SpanningTreeNetwork extends TreeNetwork
-        implements CrowdWatch<SpanningTreeMessage, SpanningTreeEvent> {
-    /** Longer than max age plus twice the forward delay, which is 50 s. */
-    private static final int CONVERGENCE_TICKS = 70_000;
-
-    private final Crowd<SpanningTreeMessage, Publish, SpanningTreeEvent> crowd;
-    private final int[] parents;
-    private int lastChangeTick;
-
+public final class SpanningTreeNetwork extends BridgeNetwork<SpanningTreeMessage, SpanningTreeEvent> {
     public SpanningTreeNetwork(RunSeeds seeds, Graph graph) {
-        parents = new int[graph.size()];
-        crowd = new Crowd<>(
-                seeds,
-                graph.size(),
-                LINKS,
-                p -> new SpanningTreeMachine(SpanningTreeConfig.DEFAULT, p, graph.neighbours(p)),
-                this);
-    }
-
-    @Override
-    public Crowd<?, Publish, ?> crowd() {
-        return crowd;
-    }
-
-    @Override
-    public int build(int source) {
-        crowd.run(CONVERGENCE_TICKS);
-        return lastChangeTick;
-    }
-
-    @Override
-    public int repair() {
-        crowd.run(crowd.tick() + CONVERGENCE_TICKS);
-        return lastChangeTick;
-    }
-
-    @Override
-    public int parentOf(int peer) {
-        return parents[peer];
+        super(seeds, graph.size(), p -> new SpanningTreeMachine(SpanningTreeConfig.DEFAULT, p, graph.neighbours(p)));
     }
 
     @Override
@@ -65,10 +26,7 @@ public final class SpanningTreeNetwork extends TreeNetwork
     public void event(int peer, int tick, SpanningTreeEvent event) {
         switch (event) {
             case SpanningTreeEvent.Arrived arrived -> arrived(arrived.item(), arrived.hops(), tick);
-            case SpanningTreeEvent.Changed changed -> {
-                parents[peer] = changed.parent();
-                lastChangeTick = tick;
-            }
+            case SpanningTreeEvent.Changed changed -> changed(peer, changed.parent(), tick);
         }
     }
 }

@@ -29,16 +29,12 @@ class CrowdTest {
     }
 
     private final List<String> told = new ArrayList<>();
-    private final Crowd<String, Integer, String> crowd =
-            new Crowd<>(new RunSeeds(1), 4, Links.UNIT, Parrot::new, new CrowdWatch<>() {
-                @Override
-                public void sent(int from, int to, String message) {}
-
-                @Override
-                public void event(int peer, int tick, String event) {
-                    told.add(tick + ": " + peer + " " + event);
-                }
-            });
+    private final Crowd<String, Integer, String> crowd = new Crowd<>(
+            new RunSeeds(1),
+            4,
+            Links.UNIT,
+            Parrot::new,
+            (peer, tick, event) -> told.add(tick + ": " + peer + " " + event));
 
     @Test
     void a_message_takes_a_tick() {

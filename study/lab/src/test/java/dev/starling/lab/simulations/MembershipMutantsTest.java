@@ -111,9 +111,6 @@ class MembershipMutantsTest {
         }
 
         @Override
-        public void sent(int from, int to, HyParViewMessage message) {}
-
-        @Override
         public void event(int peer, int tick, MembershipEvent event) {}
     }
 

@@ -83,9 +83,6 @@ class MutantsTest {
         int lastHop;
 
         @Override
-        public void sent(int from, int to, FloodMessage message) {}
-
-        @Override
         public void event(int peer, int tick, Delivered event) {
             reached++;
             lastHop = Math.max(lastHop, event.hops());
