@@ -7,7 +7,7 @@ import java.util.List;
 public sealed interface Control {
     /** Returns whether the command is available only in the simulator. */
     default boolean simulatedOnly() {
-        return false;
+        return this instanceof Loss || this instanceof LatencyRange;
     }
 
     /** {@code ping}: pings from the first peer to a random one, then from each peer to the next. */
@@ -44,18 +44,8 @@ public sealed interface Control {
     record Shape(Topology topology) implements Control {}
 
     /** {@code loss SHARE}: sets the datagram loss rate, from 0 to 1. Streams retransmit lost data. */
-    record Loss(double share) implements Control {
-        @Override
-        public boolean simulatedOnly() {
-            return true;
-        }
-    }
+    record Loss(double share) implements Control {}
 
     /** {@code latency MIN [MAX]}: sets the range of one-way latencies, which are drawn once per pair. */
-    record LatencyRange(Duration min, Duration max) implements Control {
-        @Override
-        public boolean simulatedOnly() {
-            return true;
-        }
-    }
+    record LatencyRange(Duration min, Duration max) implements Control {}
 }

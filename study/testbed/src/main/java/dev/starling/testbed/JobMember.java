@@ -12,7 +12,7 @@ class JobMember {
     final AtomicInteger received = new AtomicInteger();
 
     /** @param ordered whether the bank's channels deliver in order */
-    JobMember(AbstractJob<?> job, int number, Peer peer, boolean ordered) {
+    JobMember(MainJob job, int number, Peer peer, boolean ordered) {
         this.number = number;
         this.peer = peer;
         bank = new BankPeer(

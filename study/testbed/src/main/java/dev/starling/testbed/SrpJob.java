@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -34,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * NATs. A symmetric NAT requires an introduction by a third peer, so behind NATs a random topology is left to the
  * protocol, whose introductions are random too.
  */
-public final class SrpJob extends AbstractJob<SrpJob.Member> {
+public final class SrpJob extends MainJob {
     private static final int SEEDS = 2;
 
     /** Ten thousand simulated peers that start together compute for a fraction of a second in this time. */
@@ -121,6 +122,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
     /** Above this number of channels, banks are disabled, because each marker is signed and encrypted. */
     private static final int CHANNELS_MAX = 1000;
 
+    private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final List<Peer> seeds = new ArrayList<>();
     private final Set<Integer> killedSeeds = ConcurrentHashMap.newKeySet();
     private final AtomicLong openings = new AtomicLong();
@@ -135,6 +137,16 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
         super(world, settings, progress, traces, watch, CHANNELS_MAX);
         behindNats = world instanceof SimulatedWorld simulated && simulated.assignsNats();
         selfOrganizing = behindNats && settings.topology().kind() == Topology.Kind.RANDOM;
+    }
+
+    @Override
+    Map<Integer, Member> members() {
+        return members;
+    }
+
+    @Override
+    Member member(int number) {
+        return (Member) super.member(number);
     }
 
     @Override
@@ -287,7 +299,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
                 if (deadline.left().isNegative()) {
                     return false;
                 }
-                clock.afterOverload(() -> mend(plan.missing(links(), net.cuts()), settings.patience()));
+                clock.afterOverload(() -> mend(missingLinks(), settings.patience()));
                 progress.at("linking", linked, edges.size());
                 world.sleep(world.isSimulated() ? SHORT_STEP : STEP);
             }
@@ -364,19 +376,14 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
     }
 
     @Override
-    public void heal(int one, int other) {
-        Member first = member(one);
-        Member second = member(other);
-        net.cuts().heal(one, other);
-        if (plan.wants(Topology.Edge.of(one, other))) {
-            introduce(first, second);
-            first.reopen(second);
-        }
+    void relink(int one, int other) {
+        introduce(member(one), member(other));
+        member(one).reopen(member(other));
     }
 
     @Override
-    void sever(Member one, Member other) {
-        one.closeChannels(other);
+    void sever(int one, int other) {
+        member(one).closeChannels(member(other));
     }
 
     private static void introduce(Member one, Member other) {
@@ -392,8 +399,8 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
 
     @Override
     void restoreLinks() {
-        mend(plan.missing(links(), net.cuts()), settings.patience());
-        plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
+        mend(missingLinks(), settings.patience());
+        reopenChannels();
     }
 
     /**
@@ -417,8 +424,8 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
 
     @Override
     public int mend() {
-        int left = mend(plan.missing(links(), net.cuts()), MEND_PATIENCE);
-        plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
+        int left = mend(missingLinks(), MEND_PATIENCE);
+        reopenChannels();
         return left;
     }
 
@@ -442,7 +449,11 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> {
                 introduce(member(edge.low()), member(edge.high()));
             }
         }
-        plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
+        reopenChannels();
+    }
+
+    private void reopenChannels() {
+        uncutLinks().forEach(edge -> member(edge.low()).reopen(member(edge.high())));
     }
 
     private static List<Integer> pair(Topology.Edge edge) {

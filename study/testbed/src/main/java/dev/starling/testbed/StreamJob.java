@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The main job over libp2p streams. Each message uses its own stream; a PING is answered by a PONG, after which both
  * sides close. A published message is flooded: each peer forwards it once to every connected peer.
  */
-public final class StreamJob extends AbstractJob<StreamJob.Member> {
+public final class StreamJob extends MainJob {
     private static final String PING = "/starling/testbed/ping/1.0.0";
     private static final String MESSAGE = "/starling/testbed/message/1.0.0";
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
@@ -153,13 +154,12 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
                 stream.write(message);
             } catch (PeerException gone) {
                 // The peer was killed in the meantime. The other peers forward the message.
-                lost.incrementAndGet();
             }
         }
     }
 
+    private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final LinkDialer dialer;
-    private final AtomicInteger lost = new AtomicInteger();
     private final Map<PeerId, Bytes> names = new ConcurrentHashMap<>();
     private final AtomicInteger publishedSoFar = new AtomicInteger();
 
@@ -174,6 +174,16 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
     /** Returns a message's item name, which is its leading sequence number. */
     private static String item(byte[] message) {
         return Bytes.wrap(message).text().split(" ", 2)[0];
+    }
+
+    @Override
+    Map<Integer, Member> members() {
+        return members;
+    }
+
+    @Override
+    Member member(int number) {
+        return (Member) super.member(number);
     }
 
     @Override
@@ -209,8 +219,7 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
 
     @Override
     public int mend() {
-        int left = dialer.dialOnce(plan.missing(links(), net.cuts()), MEND_PATIENCE)
-                .size();
+        int left = dialer.dialOnce(missingLinks(), MEND_PATIENCE).size();
         reopenChannels();
         return left;
     }
@@ -218,7 +227,7 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
     /** A bank channel can be lost while its link is up. */
     private void reopenChannels() {
         if (snapshots) {
-            plan.missing(List.of(), net.cuts()).forEach(this::reopen);
+            uncutLinks().forEach(this::reopen);
         }
     }
 
@@ -288,7 +297,7 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
             }
             if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
                 // The connection was opened only for this ping and is not part of the topology.
-                sever(source, other);
+                disconnect(source, other);
             }
             return rtt;
         }));
@@ -328,19 +337,18 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
     }
 
     @Override
-    void sever(Member one, Member other) {
+    void sever(int one, int other) {
+        disconnect(member(one), member(other));
+    }
+
+    private static void disconnect(Member one, Member other) {
         one.disconnect(other);
         other.disconnect(one);
     }
 
     @Override
-    public void heal(int one, int other) {
-        Member first = member(one);
-        Member second = member(other);
-        net.cuts().heal(one, other);
-        if (plan.wants(Topology.Edge.of(one, other))) {
-            link(first, second);
-        }
+    void relink(int one, int other) {
+        link(member(one), member(other));
     }
 
     @Override
@@ -361,7 +369,7 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
         plan.replaceWith(wanted);
         for (Topology.Edge edge : links()) {
             if (!wanted.contains(edge)) {
-                sever(member(edge.low()), member(edge.high()));
+                sever(edge.low(), edge.high());
             }
         }
         net.cuts().healLinks();
@@ -369,7 +377,7 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
     }
 
     private void dialMissing() {
-        dialer.dialAll(plan.missing(links(), net.cuts()), settings.patience());
+        dialer.dialAll(missingLinks(), settings.patience());
     }
 
     @Override

@@ -48,7 +48,8 @@ public record Topology(Kind kind, int degree) {
 
     /** A link between two peers, the lower number first. */
     public record Edge(int low, int high) implements Comparable<Edge> {
-        static Edge of(int one, int other) {
+        /** Returns the edge between two peers in either order. */
+        public static Edge of(int one, int other) {
             return new Edge(Math.min(one, other), Math.max(one, other));
         }
 

@@ -9,6 +9,7 @@ import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
 import dev.starling.testbed.observe.Watch;
@@ -31,9 +32,9 @@ final class JobSpansExportTest {
     private static List<SpanRecord> spansOf(Transport transport, String topology, BiConsumer<World, MainJob> actions) {
         List<SpanRecord> spans = new ArrayList<>();
         SpanSink sink = spans::add;
-        Settings settings =
-                new Settings(transport, PEERS, Topology.parse(topology), "0.0.0.0", 1, Duration.ofSeconds(15));
-        try (World world = MainJob.simulatedWorld(1);
+        Settings settings = new Settings(
+                transport, PEERS, Topology.parse(topology), "0.0.0.0", 1, Duration.ofSeconds(15), /* banks= */ true);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = JobTraces.of(world, 1, 1, List.of(sink));
                 MainJob job = MainJob.of(world, settings, Progress.NONE, traces, Watch.NONE)) {
             assertThat(job.start()).isTrue();
@@ -120,7 +121,7 @@ final class JobSpansExportTest {
     void a_ping_that_throws_has_a_failed_span() {
         List<SpanRecord> spans = new ArrayList<>();
         SpanSink sink = spans::add;
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = JobTraces.of(world, 1, 1, List.of(sink))) {
             Peer peer = world.peer(_ -> {});
             Pinger pinger = new Pinger(world, peer, peer.joinOpenGroup("pings"), Optional.of(traces));
@@ -152,7 +153,7 @@ final class JobSpansExportTest {
 
     @Test
     void simulated_runs_with_one_seed_have_the_same_ids() {
-        assertThat(traceIds(MainJob.simulatedWorld(1))).isEqualTo(traceIds(MainJob.simulatedWorld(1)));
+        assertThat(traceIds(SimulatedWorld.seeded(1))).isEqualTo(traceIds(SimulatedWorld.seeded(1)));
     }
 
     @Test

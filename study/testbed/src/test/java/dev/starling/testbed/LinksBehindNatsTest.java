@@ -44,8 +44,7 @@ class LinksBehindNatsTest {
     void a_ring_behind_cone_nats_has_exactly_its_links_and_regains_them_after_a_partition() {
         Topology ring = Topology.parse("ring");
         MainJob.Settings settings = new MainJob.Settings(
-                        MainJob.Transport.UDP, 6, ring, "0.0.0.0", 1, Duration.ofSeconds(20))
-                .withoutBanks();
+                MainJob.Transport.UDP, 6, ring, "0.0.0.0", 1, Duration.ofSeconds(20), /* banks= */ false);
         try (SimulatedWorld world = SimulatedWorld.seeded(1).nat(1, NatKind.PRCR);
                 MainJob job = MainJob.of(world, settings, Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();

@@ -3,6 +3,7 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -19,9 +20,9 @@ class LinksOfTopologyTest {
     void the_links_are_those_of_the_topology(String shape, MainJob.Transport transport) {
         Topology topology = Topology.parse(shape);
         MainJob.Settings settings =
-                new MainJob.Settings(transport, 12, topology, "0.0.0.0", 1, Duration.ofSeconds(15)).withoutBanks();
+                new MainJob.Settings(transport, 12, topology, "0.0.0.0", 1, Duration.ofSeconds(15), /* banks= */ false);
         try (SimulatedWorld world = SimulatedWorld.seeded(1);
-                MainJob job = MainJob.of(world, settings, Progress.NONE)) {
+                MainJob job = MainJob.of(world, settings, Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             job.publish(3, "hello");
             assertThat(job.ping(0, 6)).isPresent();
@@ -34,9 +35,15 @@ class LinksOfTopologyTest {
     @Tag("large")
     void a_snapshot_has_the_time_for_a_long_line() {
         MainJob.Settings settings = new MainJob.Settings(
-                MainJob.Transport.TCP, 46, Topology.parse("line"), "0.0.0.0", 1, Duration.ofSeconds(30));
+                MainJob.Transport.TCP,
+                46,
+                Topology.parse("line"),
+                "0.0.0.0",
+                1,
+                Duration.ofSeconds(30),
+                /* banks= */ true);
         try (SimulatedWorld world = SimulatedWorld.seeded(1);
-                MainJob job = MainJob.of(world, settings, Progress.NONE)) {
+                MainJob job = MainJob.of(world, settings, Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             assertThat(job.snapshot(0).orElseThrow().report().processes()).hasSize(46);
         }

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MainJobSimulatedTest {
-    private static final MainJob.Settings SETTINGS =
-            new MainJob.Settings(MainJob.Transport.UDP, 20, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15));
+    private static final MainJob.Settings SETTINGS = new MainJob.Settings(
+            MainJob.Transport.UDP, 20, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15), /* banks= */ true);
 
     @Test
     void the_main_job_runs_in_virtual_time_and_the_same_seed_gives_the_same_trace() {

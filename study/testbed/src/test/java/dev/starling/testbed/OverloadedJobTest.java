@@ -8,6 +8,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Watch;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -93,8 +94,9 @@ class OverloadedJobTest {
     @ParameterizedTest
     @EnumSource(names = {"UDP", "TCP"})
     void each_failed_check_gives_its_reason(MainJob.Transport transport) {
-        MainJob.Settings settings = new MainJob.Settings(transport, 3, Topology.EVERYBODY, "0.0.0.0", 1, ofSeconds(10));
-        try (MainJob job = MainJob.of(simulated, settings, Progress.NONE)) {
+        MainJob.Settings settings =
+                new MainJob.Settings(transport, 3, Topology.EVERYBODY, "0.0.0.0", 1, ofSeconds(10), /* banks= */ true);
+        try (MainJob job = MainJob.of(simulated, settings, Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             job.partition(List.of(List.of(2)));
             job.ping(0, 2);

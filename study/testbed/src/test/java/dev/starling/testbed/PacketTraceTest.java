@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob.Transport;
+import dev.starling.testbed.observe.Watch;
 import dev.starling.testbed.trace.Trace;
 import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
@@ -18,8 +19,15 @@ class PacketTraceTest {
                 MainJob job = MainJob.of(
                         world,
                         new MainJob.Settings(
-                                Transport.UDP, 6, Topology.parse("line"), "0.0.0.0", 3, Duration.ofSeconds(30)),
-                        Progress.NONE)) {
+                                Transport.UDP,
+                                6,
+                                Topology.parse("line"),
+                                "0.0.0.0",
+                                3,
+                                Duration.ofSeconds(30),
+                                /* banks= */ true),
+                        Progress.NONE,
+                        Watch.NONE)) {
             assertThat(job.start()).isTrue();
             job.publish(0, "hello");
             TraceStore traces = job.traces();
@@ -47,8 +55,15 @@ class PacketTraceTest {
                 MainJob job = MainJob.of(
                         world,
                         new MainJob.Settings(
-                                Transport.TCP, 4, Topology.parse("ring"), "0.0.0.0", seed, Duration.ofSeconds(30)),
-                        Progress.NONE)) {
+                                Transport.TCP,
+                                4,
+                                Topology.parse("ring"),
+                                "0.0.0.0",
+                                seed,
+                                Duration.ofSeconds(30),
+                                /* banks= */ true),
+                        Progress.NONE,
+                        Watch.NONE)) {
             job.start();
             job.pingAround();
             job.publish(1, "hello");

@@ -11,6 +11,7 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob.Transport;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
+import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -39,14 +40,15 @@ class SnapshotOfJobTest {
 
     private static MainJob.Settings settings(World world, Transport transport, int peers, String topology) {
         String host = world.name().equals("real") ? "127.0.0.1" : "0.0.0.0";
-        return new MainJob.Settings(transport, peers, Topology.parse(topology), host, 1, Duration.ofSeconds(20));
+        return new MainJob.Settings(
+                transport, peers, Topology.parse(topology), host, 1, Duration.ofSeconds(20), /* banks= */ true);
     }
 
     @Test
     @Tag("system")
     void real_peers_are_all_in_it() {
         try (RealWorld world = RealWorld.open();
-                MainJob job = MainJob.of(world, settings(world, 6, "ring"), Progress.NONE)) {
+                MainJob job = MainJob.of(world, settings(world, 6, "ring"), Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             SnapshotReport report = taken(job, 3).report();
             assertThat(report.complete()).isTrue();
@@ -141,7 +143,7 @@ class SnapshotOfJobTest {
     @Tag("slow")
     void packets_that_get_lost_and_overtake_each_other_give_snapshots_as_well() {
         try (World world = SimulatedWorld.seeded(3).loss(0.05);
-                MainJob job = MainJob.of(world, settings(world, Transport.UDP, 8, "ring"), Progress.NONE)) {
+                MainJob job = MainJob.of(world, settings(world, Transport.UDP, 8, "ring"), Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             for (int i = 0; i < 3; i++) {
                 world.sleep(Duration.ofSeconds(2));
@@ -165,7 +167,7 @@ class SnapshotOfJobTest {
     @Test
     void simulated_peers_come_and_go_while_snapshots_are_taken() {
         try (World world = SimulatedWorld.seeded(3);
-                MainJob job = MainJob.of(world, settings(world, 12, "random:3"), Progress.NONE)) {
+                MainJob job = MainJob.of(world, settings(world, 12, "random:3"), Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             world.sleep(Duration.ofSeconds(2));
             SnapshotReport whole = taken(job, 0).report();

@@ -3,8 +3,10 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
+import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +16,19 @@ import org.junit.jupiter.api.Test;
 final class StartProgressTest {
     @Test
     void a_starting_srp_job_reports_progress_while_it_waits() {
-        Settings settings = new Settings(Transport.UDP, 4, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15));
+        Settings settings = new Settings(
+                Transport.UDP, 4, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15), /* banks= */ true);
         List<Duration> gaps = new ArrayList<>();
         Duration[] last = {Duration.ZERO};
-        try (World world = MainJob.simulatedWorld(1);
-                MainJob job = MainJob.of(world, settings, (step, done, of) -> {
-                    gaps.add(world.elapsed().minus(last[0]));
-                    last[0] = world.elapsed();
-                })) {
+        try (World world = SimulatedWorld.seeded(1);
+                MainJob job = MainJob.of(
+                        world,
+                        settings,
+                        (step, done, of) -> {
+                            gaps.add(world.elapsed().minus(last[0]));
+                            last[0] = world.elapsed();
+                        },
+                        Watch.NONE)) {
             assertThat(job.start()).isTrue();
         }
 

@@ -3,6 +3,7 @@ package dev.starling.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,8 +23,14 @@ class StreamJobSimulatedTest {
         try (SimulatedWorld world =
                 SimulatedWorld.seeded(seed).latency(Duration.ofMillis(20), Duration.ofMillis(120))) {
             MainJob.Settings settings = new MainJob.Settings(
-                    transport, 10, Topology.parse("random:2"), "0.0.0.0", seed, Duration.ofSeconds(15));
-            try (MainJob job = MainJob.of(world, settings, Progress.NONE)) {
+                    transport,
+                    10,
+                    Topology.parse("random:2"),
+                    "0.0.0.0",
+                    seed,
+                    Duration.ofSeconds(15),
+                    /* banks= */ true);
+            try (MainJob job = MainJob.of(world, settings, Progress.NONE, Watch.NONE)) {
                 assertThat(job.start()).isTrue();
                 job.pingAround();
                 job.publish(0, "hello everybody");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.starling.core.SpanRecord;
 import dev.starling.internal.host.peer.Traced;
 import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
 import dev.starling.testbed.observe.Observation;
@@ -60,12 +61,13 @@ final class UnfinishedSpansTest {
     }
 
     private static MainJob job(World world, Transport transport, JobTraces traces, Watch watch) {
-        Settings settings = new Settings(transport, PEERS, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15));
+        Settings settings = new Settings(
+                transport, PEERS, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15), /* banks= */ true);
         return MainJob.of(world, settings, Progress.NONE, traces, watch);
     }
 
     private void runUntilDelivery(Transport transport) {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world);
                 MainJob job = job(world, transport, traces, Watch.NONE)) {
             assertThat(job.start()).isTrue();
@@ -108,7 +110,7 @@ final class UnfinishedSpansTest {
 
     @Test
     void a_hop_that_is_still_forwarding_is_exported_before_the_sinks_flush() {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world)) {
             Traced hop = begin(traces, "hop");
             hop.in(() -> begin(traces, "stream").within(() -> true));
@@ -124,7 +126,7 @@ final class UnfinishedSpansTest {
 
     @Test
     void spans_that_begin_while_the_open_ones_are_ended_are_not_part_of_the_run() {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world)) {
             begin(traces, "open");
             afterExport = () -> {
@@ -142,7 +144,7 @@ final class UnfinishedSpansTest {
     @Test
     void a_run_that_ends_at_the_last_receipt_has_every_hop() {
         AtomicInteger receipts = new AtomicInteger();
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world);
                 MainJob job = job(world, Transport.TCP, traces, observation -> {
                     if (observation instanceof Observation.Delivered && receipts.incrementAndGet() == PEERS - 1) {
@@ -159,7 +161,7 @@ final class UnfinishedSpansTest {
     @ParameterizedTest
     @EnumSource(names = {"UDP", "TCP"})
     void a_ping_whose_response_is_in_flight_is_exported_as_unfinished(Transport transport) {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world);
                 MainJob job = job(world, transport, traces, Watch.NONE)) {
             job.start();
@@ -177,7 +179,7 @@ final class UnfinishedSpansTest {
 
     @Test
     void a_ping_that_ends_while_the_open_spans_are_ended_is_exported_once() {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world)) {
             begin(traces, "open");
             Runnable endPing = traces.begin("ping 1", "peer-0", "PING", SpanRecord.Kind.CLIENT, Optional::empty);
@@ -195,7 +197,7 @@ final class UnfinishedSpansTest {
     @ParameterizedTest
     @CsvSource({"UDP, 0", "TCP, " + 2 * LINKS})
     void only_the_spans_of_open_streams_stay_in_memory(Transport transport, int streamEnds) {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world);
                 MainJob job = job(world, transport, traces, Watch.NONE)) {
             job.start();
@@ -209,7 +211,7 @@ final class UnfinishedSpansTest {
 
     @Test
     void a_bank_stream_that_is_no_longer_needed_when_it_opens_is_reset() {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world);
                 MainJob job = job(world, Transport.TCP, traces, Watch.NONE)) {
             job.start();
@@ -225,7 +227,7 @@ final class UnfinishedSpansTest {
 
     @Test
     void a_sink_that_throws_neither_repeats_a_span_nor_loses_the_later_ones() {
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 JobTraces traces = traces(world)) {
             begin(traces, "first");
             begin(traces, "second");
@@ -243,7 +245,7 @@ final class UnfinishedSpansTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void a_span_that_ends_at_the_same_time_as_the_run_is_exported_once() throws InterruptedException {
-        try (World world = MainJob.simulatedWorld(1)) {
+        try (World world = SimulatedWorld.seeded(1)) {
             JobTraces traces = traces(world);
             Traced span = begin(traces, "last");
             Thread closer = new Thread(traces::close);

@@ -4,7 +4,6 @@ import dev.starling.internal.core.text.Shares;
 import dev.starling.internal.core.text.Times;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.run.Verdict;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,15 +16,16 @@ import java.util.function.ToDoubleFunction;
 public final class Checks {
     private static final Map<String, Function<String, Checker>> BY_NAME =
             Collections.unmodifiableMap(new TreeMap<>(Map.of(
-                    "coverage", text -> DeliveryChecks.coverage(share(text)),
+                    "coverage", text -> DeliveryChecks.coverage(Shares.parse(text)),
                     "once-only", text -> yes(text, DeliveryChecks::onceOnly),
-                    "delivered-within", text -> DeliveryChecks.within(duration(text)),
+                    "delivered-within", text -> DeliveryChecks.within(Times.parse(text)),
                     "causality", text -> yes(text, new CausalityChecker()),
                     "cuts-hold", text -> yes(text, new CutChecker()),
                     "parts", text -> exactly("parts", Ending::parts, text),
                     "peers", text -> exactly("peers", ending -> ending.peers().size(), text),
                     "links", text -> exactly("links", ending -> ending.links().size(), text),
-                    "pings-answered", text -> new RangeChecker("pings answered", Checks::answered, share(text), 1),
+                    "pings-answered",
+                            text -> new RangeChecker("pings answered", Checks::answered, Shares.parse(text), 1),
                     "degree-at-most", text -> degreeAtMost(number(text)))));
 
     private Checks() {}
@@ -75,14 +75,6 @@ public final class Checks {
             throw new IllegalArgumentException("the value must be a number, such as 3");
         }
         return Double.parseDouble(text);
-    }
-
-    private static double share(String text) {
-        return Shares.parse(text);
-    }
-
-    private static Duration duration(String text) {
-        return Times.parse(text);
     }
 
     private static double answered(Ending ending) {

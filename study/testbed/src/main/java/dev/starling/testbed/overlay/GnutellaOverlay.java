@@ -182,7 +182,7 @@ final class GnutellaOverlay implements RunningOverlay {
         servents.forEach((number, servent) -> servent.dialed().forEach(address -> {
             Integer other = numbers.get(address);
             if (other != null && servents.containsKey(other)) {
-                links.add(new Topology.Edge(Math.min(number, other), Math.max(number, other)));
+                links.add(Topology.Edge.of(number, other));
             }
         }));
         return new Scene(nodes(), List.copyOf(links), SearchWorkload.walks(paths.values()), "");

@@ -181,9 +181,7 @@ final class GossipsubOverlay implements RunningOverlay {
         Map<Integer, List<Double>> scores = new HashMap<>();
         members.forEach((number, member) -> {
             for (PeerId peer : member.topic.mesh()) {
-                hosts.number(peer)
-                        .ifPresent(
-                                other -> mesh.add(new Topology.Edge(Math.min(number, other), Math.max(number, other))));
+                hosts.number(peer).ifPresent(other -> mesh.add(Topology.Edge.of(number, other)));
             }
             member.gossip
                     .scores()

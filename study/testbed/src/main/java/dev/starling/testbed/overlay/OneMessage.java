@@ -1,7 +1,7 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.peer.World;
-import dev.starling.testbed.MainJob;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.Progress;
 
 /** Traces one message through an overlay in virtual time. The web UI shows two such traces side by side. */
@@ -23,7 +23,7 @@ public final class OneMessage {
                             + " peers, not with " + kind + " and " + peers + " peers");
         }
         OverlaySettings settings = OverlaySettings.of(kind, peers, seed).simulated();
-        try (World world = MainJob.simulatedWorld(seed);
+        try (World world = SimulatedWorld.seeded(seed);
                 OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> {})) {
             job.start();
             job.roundUntilWhole();

@@ -67,10 +67,6 @@ public sealed interface OverlayControl {
         if (text.endsWith("%") && Victims.parse(text) instanceof Victims.Share share) {
             return new Split(share.share());
         }
-        if (ControlText.parse("partition " + text) instanceof Control.Partition listed) {
-            return new Partition(listed.parts());
-        }
-        throw new IllegalArgumentException(
-                "a partition takes a percentage such as 50%, or parts such as 0-4 | 5-9, not \"" + text + "\"");
+        return new Partition(((Control.Partition) ControlText.parse("partition " + text)).parts());
     }
 }

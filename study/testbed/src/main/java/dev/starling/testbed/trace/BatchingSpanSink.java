@@ -9,38 +9,38 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Sends spans in batches on its own thread, and counts the lost ones with the reason. */
-final class BatchingSpanSink implements SpanSink {
-    /** Transmits a batch. */
-    interface Sender {
-        /**
-         * Blocks until the batch is delivered.
-         *
-         * @throws IOException if the whole batch is lost, with the reason
-         */
-        void send(List<SpanRecord> batch) throws IOException, InterruptedException;
-    }
-
+abstract class BatchingSpanSink implements SpanSink {
     private static final int QUEUE_MAX = 65_536;
     private static final int BATCH_MAX = 512;
     private static final long WAIT_MS = 200;
     private static final long CLOSE_MS = 10_000;
 
     private final String destination;
-    private final Sender sender;
     private final ArrayDeque<SpanRecord> queue = new ArrayDeque<>();
     private final AtomicLong dropped = new AtomicLong();
     private final Thread thread;
     private volatile String problem = "";
     private boolean closed;
-    /** The number of spans that the sender is transmitting. */
+    /** The number of spans that are being sent. */
     private int inFlight;
 
     /** @param destination names the receiver in messages, such as "the trace file" */
-    BatchingSpanSink(String destination, Sender sender) {
+    BatchingSpanSink(String destination) {
         this.destination = destination;
-        this.sender = sender;
-        thread = Thread.ofVirtual().name("spans for " + destination).start(this::run);
+        thread = Thread.ofVirtual().name("spans for " + destination).unstarted(this::run);
     }
+
+    /** Starts the thread. A subclass calls this at the end of its constructor. */
+    final void start() {
+        thread.start();
+    }
+
+    /**
+     * Blocks until the batch is delivered.
+     *
+     * @throws IOException if the whole batch is lost, with the reason
+     */
+    abstract void send(List<SpanRecord> batch) throws IOException, InterruptedException;
 
     @Override
     public long dropped() {
@@ -79,7 +79,7 @@ final class BatchingSpanSink implements SpanSink {
     private void run() {
         try {
             for (List<SpanRecord> batch = next(); !batch.isEmpty(); batch = next()) {
-                send(batch);
+                sendOrCount(batch);
             }
         } catch (InterruptedException givenUp) {
             // The interrupting thread has counted the remaining spans.
@@ -87,10 +87,10 @@ final class BatchingSpanSink implements SpanSink {
         }
     }
 
-    private void send(List<SpanRecord> batch) throws InterruptedException {
+    private void sendOrCount(List<SpanRecord> batch) throws InterruptedException {
         String why = "";
         try {
-            sender.send(batch);
+            send(batch);
         } catch (IOException | RuntimeException e) {
             why = e.getMessage() == null ? e.toString() : e.getMessage();
         }

@@ -11,9 +11,8 @@ import java.util.List;
  * <p>The fields are {@code traceId}, {@code spanId}, {@code parentSpanId}, {@code peer}, {@code name}, {@code kind}, {@code startNs},
  * {@code endNs}, {@code attributes}, {@code events} and {@code failed}.
  */
-public final class JsonLinesExporter implements SpanSink {
+public final class JsonLinesExporter extends BatchingSpanSink {
     private final Writer out;
-    private final BatchingSpanSink batches;
 
     /**
      * Creates an exporter.
@@ -21,21 +20,13 @@ public final class JsonLinesExporter implements SpanSink {
      * @param out the destination, which is closed with this exporter
      */
     public JsonLinesExporter(Writer out) {
+        super("the trace file");
         this.out = out;
-        batches = new BatchingSpanSink("the trace file", this::write);
+        start();
     }
 
     @Override
-    public long dropped() {
-        return batches.dropped();
-    }
-
-    @Override
-    public String problem() {
-        return batches.problem();
-    }
-
-    private void write(List<SpanRecord> batch) throws IOException {
+    void send(List<SpanRecord> batch) throws IOException {
         try {
             for (SpanRecord span : batch) {
                 out.write(SpanJson.line(span));
@@ -48,13 +39,8 @@ public final class JsonLinesExporter implements SpanSink {
     }
 
     @Override
-    public void accept(SpanRecord span) {
-        batches.accept(span);
-    }
-
-    @Override
     public void close() {
-        batches.close();
+        super.close();
         try {
             out.close();
         } catch (IOException e) {

@@ -25,21 +25,15 @@ import java.util.function.Consumer;
  * Sends spans to an OpenTelemetry collector by OTLP over HTTP, with each peer as a service. OpenTelemetry's exporter
  * encodes the messages, but this class posts them, because that exporter does not report partially rejected batches.
  */
-public final class OtlpExporter implements SpanSink {
+public final class OtlpExporter extends BatchingSpanSink {
     private static final String PATH = "/v1/traces";
     private static final long TIMEOUT_S = 120;
 
     private final SpanExporter exporter;
-    private final BatchingSpanSink batches;
     private final CollectorClient post;
     private final AtomicBoolean closed = new AtomicBoolean();
     private byte[] answer = {};
     private String failure = "";
-
-    /** Creates an exporter without additional headers. */
-    public OtlpExporter(URI collector) {
-        this(collector, Map.of());
-    }
 
     /**
      * Creates an exporter.
@@ -48,6 +42,7 @@ public final class OtlpExporter implements SpanSink {
      * @param headers headers for each request, such as the API key of a hosted collector
      */
     public OtlpExporter(URI collector, Map<String, String> headers) {
+        super("the OTLP collector");
         URI target = CollectorClient.withPath(collector, PATH);
         exporter = OtlpHttpSpanExporter.builder()
                 .setEndpoint(target.toString())
@@ -57,21 +52,12 @@ public final class OtlpExporter implements SpanSink {
         Map<String, List<String>> all = new TreeMap<>();
         headers.forEach((name, value) -> all.put(name, List.of(value)));
         post = new CollectorClient(target, "application/x-protobuf", all);
-        batches = new BatchingSpanSink("the OTLP collector", this::send);
-    }
-
-    @Override
-    public long dropped() {
-        return batches.dropped();
-    }
-
-    @Override
-    public String problem() {
-        return batches.problem();
+        start();
     }
 
     /** Sends a batch. This method and the exporter's callbacks run on the batching thread. */
-    private void send(List<SpanRecord> batch) throws IOException {
+    @Override
+    void send(List<SpanRecord> batch) throws IOException {
         List<SpanData> data = batch.stream().<SpanData>map(OtlpSpan::new).toList();
         failure = "";
         answer = new byte[0];
@@ -80,8 +66,7 @@ public final class OtlpExporter implements SpanSink {
             throw new IOException(failure);
         }
         OtlpResponse response = OtlpResponse.parse(answer);
-        batches.lost(
-                Math.min(response.rejectedSpans(), batch.size()), "the collector refused them: " + response.message());
+        lost(Math.min(response.rejectedSpans(), batch.size()), "the collector refused them: " + response.message());
     }
 
     /** The HTTP transport that is plugged into OpenTelemetry's exporter. */
@@ -137,14 +122,9 @@ public final class OtlpExporter implements SpanSink {
     }
 
     @Override
-    public void accept(SpanRecord span) {
-        batches.accept(span);
-    }
-
-    @Override
     public void close() {
         post.beginShutdown();
-        batches.close();
+        super.close();
         post.close();
         // OpenTelemetry's exporter logs a message if it is shut down twice.
         if (closed.compareAndSet(false, true)) {

@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /** Sends spans to a Zipkin server as version 2 of its JSON. */
-public final class ZipkinExporter implements SpanSink {
+public final class ZipkinExporter extends BatchingSpanSink {
     private static final String PATH = "/api/v2/spans";
 
     private final CollectorClient post;
-    private final BatchingSpanSink batches;
 
     /**
      * Creates an exporter.
@@ -21,33 +20,20 @@ public final class ZipkinExporter implements SpanSink {
      *     OpenTelemetry's exporters accept it
      */
     public ZipkinExporter(URI server) {
+        super("the Zipkin server");
         post = new CollectorClient(CollectorClient.withPath(server, PATH), "application/json", Map.of());
-        batches = new BatchingSpanSink("the Zipkin server", this::send);
+        start();
     }
 
     @Override
-    public long dropped() {
-        return batches.dropped();
-    }
-
-    @Override
-    public String problem() {
-        return batches.problem();
-    }
-
-    private void send(List<SpanRecord> batch) throws IOException, InterruptedException {
+    void send(List<SpanRecord> batch) throws IOException, InterruptedException {
         post.send(SpanJson.zipkin(batch).getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public void accept(SpanRecord span) {
-        batches.accept(span);
     }
 
     @Override
     public void close() {
         post.beginShutdown();
-        batches.close();
+        super.close();
         post.close();
     }
 }

@@ -46,7 +46,19 @@ class CheckersTest {
     /** Peers 0 to 3, of which 0, 1 and 2 are a chain. */
     private static Ending ending() {
         MainJob.Summary summary = new MainJob.Summary(
-                "simulated", "tcp", 4, 2, 4, 3, 1, 1, 1, Optional.empty(), new TraceStore(1, 1000).statistics(), true);
+                "simulated",
+                "tcp",
+                4,
+                2,
+                4,
+                3,
+                1,
+                1,
+                1,
+                Optional.empty(),
+                new TraceStore(1, 1000).statistics(),
+                true,
+                0);
         return new Ending(
                 100,
                 List.of(0, 1, 2, 3),

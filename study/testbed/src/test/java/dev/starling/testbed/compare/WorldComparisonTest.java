@@ -22,7 +22,8 @@ class WorldComparisonTest {
     private static WorldComparison comparison(Transport transport, Duration machine) {
         // Few peers have few distances: percentiles jump between them where relays are drawn, and the mean does not.
         Topology shape = transport == Transport.UDP ? Topology.EVERYBODY : Topology.parse("ring");
-        MainJob.Settings settings = new MainJob.Settings(transport, 8, shape, "0.0.0.0", 1, Duration.ofSeconds(15));
+        MainJob.Settings settings =
+                new MainJob.Settings(transport, 8, shape, "0.0.0.0", 1, Duration.ofSeconds(15), /* banks= */ true);
         LinkModel links = LinkModel.DEFAULT.latency(new Latency.Fixed(machine));
         try (SimulatedWorld world = SimulatedWorld.seeded(2).links(links)) {
             return WorldComparison.run(world, settings, 4, 60, Progress.NONE);

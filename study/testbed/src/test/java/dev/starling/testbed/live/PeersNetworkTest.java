@@ -154,7 +154,13 @@ class PeersNetworkTest {
     void links_that_are_missing_are_said_and_made_again() {
         ObservationLog log = new ObservationLog(1_000);
         MainJob.Settings settings = new MainJob.Settings(
-                MainJob.Transport.TCP, 4, Topology.parse("full"), "0.0.0.0", 3, Duration.ofSeconds(3));
+                MainJob.Transport.TCP,
+                4,
+                Topology.parse("full"),
+                "0.0.0.0",
+                3,
+                Duration.ofSeconds(3),
+                /* banks= */ true);
         try (SimulatedWorld world = SimulatedWorld.seeded(3);
                 MainJob job = MainJob.of(world, settings, Progress.NONE, log)) {
             // As when a laptop sleeps while the testbed starts.

@@ -39,7 +39,7 @@ class ExportersTest {
     @Test
     void an_otlp_collector_gets_every_span_with_its_peer_as_the_service() throws Exception {
         try (Receiver receiver = new Receiver(200)) {
-            OtlpExporter exporter = new OtlpExporter(receiver.uri());
+            OtlpExporter exporter = new OtlpExporter(receiver.uri(), Map.of());
             exporter.accept(Spans.eventful());
             exporter.accept(Spans.span(5, 8, 7, "peer-2", 1));
             exporter.close();
@@ -177,7 +177,7 @@ class ExportersTest {
         };
         logger.addHandler(handler);
         try {
-            OtlpExporter exporter = new OtlpExporter(URI.create("http://127.0.0.1:1"));
+            OtlpExporter exporter = new OtlpExporter(URI.create("http://127.0.0.1:1"), Map.of());
             exporter.close();
             exporter.close();
         } finally {

@@ -3,6 +3,7 @@ package dev.starling.testbed.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.Topology;
@@ -130,7 +131,7 @@ final class PropagationTreesTest {
                 1,
                 Duration.ofSeconds(15),
                 /* banks= */ false);
-        try (World world = MainJob.simulatedWorld(1);
+        try (World world = SimulatedWorld.seeded(1);
                 MainJob job = MainJob.of(world, settings, Progress.NONE, large)) {
             job.start();
             assertThat(job.publish(0, "x".repeat(5000))).isEqualTo(5);
