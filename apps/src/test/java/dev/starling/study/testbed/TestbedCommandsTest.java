@@ -201,12 +201,12 @@ class TestbedCommandsTest {
 
     @Test
     @Tag("system")
-    void a_port_that_is_taken_is_explained_and_the_testbed_goes_on() throws Exception {
+    void a_chosen_port_that_is_taken_is_explained_and_fails_the_command() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             Result result = new Cli()
                     .reads("ping 0 1\nquit\n")
                     .call("testbed", "--peers", "2", "--simulated", "--port", Integer.toString(taken.getLocalPort()));
-            assertThat(result.exitCode()).isZero();
+            assertThat(result.exitCode()).isOne();
             assertThat(result.err())
                     .contains("port " + taken.getLocalPort() + " is taken by another program", "--port 0");
             assertThat(result.out()).contains("0 -> 1: ");

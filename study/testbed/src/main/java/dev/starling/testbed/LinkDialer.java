@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
 
 /** Dials the links of a {@link StreamJob} concurrently, since thousands in turn would take hours. */
 final class LinkDialer {
@@ -60,7 +62,8 @@ final class LinkDialer {
             int end = Math.min(edges.size(), begin + (world instanceof SimulatedWorld ? SIMULATED_BATCH : realBatch));
             Duration lag = clock.lag();
             int done = total - edges.size() + begin - failed.size();
-            failed.addAll(dialBatch(edges.subList(begin, end), timeout, () -> progress.at("linking", done, total)));
+            failed.addAll(dialBatch(
+                    edges.subList(begin, end), timeout, linked -> progress.at("linking", done + linked, total)));
             realBatch = Math.clamp(
                     clock.wasSlowSince(lag) ? realBatch / 2 : realBatch * 2L, REAL_BATCH_MIN, REAL_BATCH_MAX);
             progress.at("linking", total - edges.size() + end - failed.size(), total);
@@ -69,11 +72,16 @@ final class LinkDialer {
         return failed;
     }
 
-    private List<Topology.Edge> dialBatch(List<Topology.Edge> edges, Duration timeout, Runnable reportProgress) {
+    private List<Topology.Edge> dialBatch(List<Topology.Edge> edges, Duration timeout, IntConsumer reportLinked) {
         List<Pending<Boolean>> results = new ArrayList<>();
+        AtomicInteger made = new AtomicInteger();
         for (Topology.Edge edge : edges) {
             Pending<Boolean> result = world.pending();
-            world.spawn("link", () -> result.complete(dial.test(edge, timeout)));
+            world.spawn("link", () -> {
+                boolean linked = dial.test(edge, timeout);
+                made.addAndGet(linked ? 1 : 0);
+                result.complete(linked);
+            });
             results.add(result);
         }
         List<Topology.Edge> failed = new ArrayList<>();
@@ -82,7 +90,7 @@ final class LinkDialer {
             JobClock.Deadline deadline = clock.deadline(timeout.multipliedBy(2));
             Optional<Boolean> linked = Optional.empty();
             while (linked.isEmpty() && !deadline.hasPassed()) {
-                reportProgress.run();
+                reportLinked.accept(made.get());
                 linked = results.get(i).await(STEP);
             }
             if (!linked.orElse(false)) {

@@ -565,7 +565,7 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
     /** Collects the counters of the components on the host's event loop, and blocks for the result. */
     SortedMap<String, Long> counters() {
         Pending<SortedMap<String, Long>> answer = new DefaultPending<>(host.waitPoint());
-        home.execute(() -> {
+        links.world().inspectHost(() -> {
             SortedMap<String, Long> all = new TreeMap<>();
             machine.counters().forEach((name, value) -> all.put("swarm." + name, value));
             established.counters(all);

@@ -32,6 +32,11 @@ public interface LinkDriver extends Transport, TimedFetcher, AutoCloseable {
     /** Returns the host's event loop, on which the peer manages its connections and runs its protocols. */
     LinkLoop hostLoop();
 
+    /** Runs a task that only reads on the host's event loop. Between the events of a simulation, it does not change the run. */
+    default void inspectHost(Runnable reader) {
+        hostLoop().execute(reader);
+    }
+
     /** Returns the world's transports that have their own streams, such as QUIC. They close with this driver, which also counts for them. */
     default List<ConnectionTransport> connectionTransports() {
         return List.of();

@@ -1,5 +1,6 @@
 package dev.starling.study.testbed;
 
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonEvent;
 import dev.starling.cli.frame.Shell;
@@ -34,7 +35,7 @@ final class PageAnnouncer implements AutoCloseable {
     }
 
     /**
-     * Starts serving, and reports that at once in JSON output. Without its page, the testbed still runs.
+     * Starts serving, and reports that at once in JSON output.
      *
      * @param patience the time after which the user gets the page even if the run is still starting, and sees its progress there
      */
@@ -43,9 +44,8 @@ final class PageAnnouncer implements AutoCloseable {
         try {
             opened = PageServer.open(port, runs);
         } catch (IOException e) {
-            console.note("cannot serve the web page: " + e.getMessage()
-                    + "; choose another with --port, or --port 0 for any free port");
-            return;
+            throw new CommandFailed("cannot serve the web page: " + e.getMessage()
+                    + "; choose another port with --port, any free one with --port 0, or --no-page");
         }
         page = opened;
         urlFile = PageUrlFile.write(opened.url());

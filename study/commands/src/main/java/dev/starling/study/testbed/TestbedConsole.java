@@ -95,9 +95,15 @@ final class TestbedConsole {
 
     /** Runs a command and prints its result. It waits for that unless the run is paused, because the user must then be able to resume it. */
     private void submit(Target to, String line) {
-        CompletableFuture<Boolean> printed = to.run
-                .submit(line)
-                .thenApplyAsync(answer -> print(to, answer), Thread.ofVirtual().name("testbed result")::start);
+        CompletableFuture<Answer> answer = to.run.submit(line);
+        CompletableFuture<Boolean> printed = new CompletableFuture<>();
+        Thread.ofVirtual().name("testbed result").start(() -> {
+            try {
+                print(to, answer.join());
+            } finally {
+                printed.complete(true);
+            }
+        });
         while (!printed.copy()
                 .completeOnTimeout(false, PAUSE_NOTICED_MS, TimeUnit.MILLISECONDS)
                 .join()) {
@@ -108,14 +114,13 @@ final class TestbedConsole {
         }
     }
 
-    private boolean print(Target of, Answer answer) {
+    private void print(Target of, Answer answer) {
         progress.clear();
         if (answer.event().equals("pinged")) {
             printStatus(of, /* withPeers= */ false);
         } else {
             of.reporter.print(answer);
         }
-        return true;
     }
 
     private void printStatus(Target of, boolean withPeers) {

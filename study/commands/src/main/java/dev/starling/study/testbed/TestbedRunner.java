@@ -212,14 +212,15 @@ final class TestbedRunner {
             run.abandon();
             return;
         }
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(
-                () -> {
-                    try (world) {
-                        run.close();
-                    }
-                },
-                Thread.ofVirtual().name("testbed close")::start);
-        while (!closed.thenApply(_ -> true)
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        Thread.ofVirtual().name("testbed close").start(() -> {
+            try (world) {
+                run.close();
+            } finally {
+                closed.complete(true);
+            }
+        });
+        while (!closed.copy()
                 .completeOnTimeout(false, CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
                 .join()) {
             stop.check();

@@ -104,11 +104,20 @@ public final class DemoKind implements Protocol {
         }
         for (String part : parts) {
             if (commands.stream().noneMatch(command -> part.matches(command.pattern))) {
-                throw new IllegalArgumentException("there is no command \"" + part + "\"; the commands are: "
-                        + commands.stream().map(Command::form).collect(Collectors.joining(", ")));
+                throw new IllegalArgumentException(whyInvalid(part));
             }
         }
         return String.join("; ", parts);
+    }
+
+    private String whyInvalid(String command) {
+        String verb = command.split(" ", 2)[0];
+        return commands.stream()
+                .filter(known -> known.form.split(" ", 2)[0].equals(verb))
+                .findFirst()
+                .map(known -> "\"" + command + "\" does not fit \"" + known.form + "\". " + known.effect)
+                .orElseGet(() -> "there is no command \"" + command + "\"; the commands are: "
+                        + commands.stream().map(Command::form).collect(Collectors.joining(", ")));
     }
 
     @Override

@@ -31,13 +31,13 @@ final class SpaceDemo implements Demo {
             new Command(
                     "write NAME WORD",
                     "write " + NAME + " \\S{1,12}",
-                    "Lets alice, bob, carol or dave add a word to the list."),
+                    "Adds a word of up to 12 letters. NAME is alice, bob, carol or dave, in lower case."),
             new Command(
                     "partition NAMES",
                     "partition( " + NAME + "){1,3}",
                     "Cuts these devices off from the others, such as carol dave."),
             new Command("heal", "heal", "Ends the partition."),
-            new Command("remove NAME", "remove (bob|carol|dave)", "Lets Alice remove a member."),
+            new Command("remove NAME", "remove (bob|carol|dave)", "Lets Alice remove bob, carol or dave."),
             new Command(
                     "restore NAME",
                     "restore (bob|carol|dave)",

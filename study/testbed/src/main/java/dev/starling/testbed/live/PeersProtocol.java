@@ -1,14 +1,13 @@
 package dev.starling.testbed.live;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import dev.starling.testbed.ControlText;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.run.Answer;
 import dev.starling.testbed.run.Network;
+import dev.starling.testbed.run.OpenFiles;
 import dev.starling.testbed.run.Protocol;
 import dev.starling.testbed.run.Setup;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +35,6 @@ public record PeersProtocol(MainJob.Transport transport, Topology topology, Dura
 
     /** An SRP peer knows 256 others, two of which are the bootstrap nodes. */
     private static final int SRP_DEGREE_MAX = 254;
-
-    /** The allowance for jars, the terminal, event loops and other files that are open before the first socket. */
-    private static final long OTHER_FILES = 100;
 
     private static final List<Form> FORMS = List.of(
             new Form("ping", "ping a random peer from the first, then each peer from the previous one"),
@@ -138,14 +134,8 @@ public record PeersProtocol(MainJob.Transport transport, Topology topology, Dura
             return Optional.of(
                     "needs " + degree + " links at each peer, but an SRP peer keeps at most " + SRP_DEGREE_MAX + ";");
         }
-        long files = OTHER_FILES + (transport == MainJob.Transport.UDP ? 2L * peers : peers + 2 * links);
-        if (!simulated
-                && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                && files > unix.getMaxFileDescriptorCount()) {
-            return Optional.of("needs about " + files + " open files, and this process may have "
-                    + unix.getMaxFileDescriptorCount() + "; allow more with ulimit -n " + files + ", or");
-        }
-        return Optional.empty();
+        long files = transport == MainJob.Transport.UDP ? 2L * peers : peers + 2 * links;
+        return simulated ? Optional.empty() : OpenFiles.shortage(files);
     }
 
     private Optional<String> memoryShortage(Topology wanted, int peers) {

@@ -117,11 +117,18 @@ final class KadSearch {
                 found(nowNs, peer.addresses().stream().anyMatch(addresses::contains));
             case DhtEvent.Provider(KadPeer provider) ->
                 found(nowNs, provider.id().equals(id));
-            case DhtEvent.Done(List<KadPeer> peers, int asked) ->
-                path.ends((found ? "found" : "wrong result") + ", " + asked + " queried");
-            case DhtEvent.Failed(DhtEvent.Reason reason, String text) -> path.ends(text);
+            case DhtEvent.Done(List<KadPeer> peers, int asked) -> path.ends(outcome() + ", " + asked + " queried");
+            case DhtEvent.Failed(DhtEvent.Reason reason, String text) ->
+                path.ends(text.replace(id.toString(), "peer " + wanted));
             case DhtEvent.Value _ -> {}
         }
+    }
+
+    private String outcome() {
+        if (!found) {
+            return "wrong result";
+        }
+        return hosts.canCommunicate(requester, wanted) ? "found" : "found its address, but cannot reach it";
     }
 
     private void found(long nowNs, boolean right) {

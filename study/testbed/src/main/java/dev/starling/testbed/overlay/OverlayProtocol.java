@@ -1,10 +1,12 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.testbed.run.Network;
+import dev.starling.testbed.run.OpenFiles;
 import dev.starling.testbed.run.Protocol;
 import dev.starling.testbed.run.Setup;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** An overlay network, whose peers publish or search in rounds. {@code version} matters only for Gnutella. */
 public record OverlayProtocol(OverlayKind overlay, OverlaySettings.GnutellaVersion version) implements Protocol {
@@ -62,6 +64,21 @@ public record OverlayProtocol(OverlayKind overlay, OverlaySettings.GnutellaVersi
     @Override
     public void requireFeasible(Setup setup) {
         jobSettings(setup);
+        Optional<String> shortage = setup.simulated() ? Optional.empty() : OpenFiles.shortage(sockets(setup.peers()));
+        if (shortage.isPresent()) {
+            throw new IllegalArgumentException(
+                    "an overlay of " + setup.peers() + " real peers " + shortage.get() + " add --simulated");
+        }
+    }
+
+    /** Returns an estimate of the sockets that real peers open. Both ends of each link are in this process. */
+    private long sockets(int peers) {
+        int linksEach = switch (overlay) {
+            case KADEMLIA -> 30;
+            case GOSSIPSUB -> 8;
+            case GOSSIP, PLUMTREE, GNUTELLA, NAPSTER -> 2;
+        };
+        return peers * (1L + Math.min(peers - 1, linksEach));
     }
 
     /** Returns the settings of the job. */

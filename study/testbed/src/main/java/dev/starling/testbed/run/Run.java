@@ -129,7 +129,7 @@ public final class Run implements AutoCloseable {
     private volatile boolean anyFinished;
     private volatile boolean closed;
     private volatile Pace.State paceState;
-    private volatile Stage stage = new Stage("starting", 0, 1);
+    private volatile Stage stage = new Stage("starting", 0, 0);
 
     /**
      * Creates a run without starting it.

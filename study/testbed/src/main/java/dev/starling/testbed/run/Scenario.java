@@ -21,7 +21,7 @@ public record Scenario(String name, String about, Setup setup, Mode mode, List<S
         SCRIPT,
         /** Like a script, but on the page, each step waits for the reader. */
         LESSON,
-        /** Each step begins exactly at its cue, whose time counts from the start of the world. */
+        /** Each step begins exactly at its cue, whose time counts from the start of the world, unless the peers are ready too late. */
         REPLAY
     }
 

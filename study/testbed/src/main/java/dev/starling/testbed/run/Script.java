@@ -76,10 +76,18 @@ public final class Script {
             run.network().defaultTest().forEach(line -> steps.add(new Step(Cue.AT_ONCE, line)));
         }
         steps.addAll(scenario.steps());
-        origin = scenario.mode() == Mode.REPLAY ? Duration.ZERO : run.elapsed();
+        origin = scenario.mode() == Mode.REPLAY ? lateness() : run.elapsed();
         if (scenario.goal().whole() && !whole) {
             fail("the start", "not all peers were ready and linked");
         }
+    }
+
+    /** Returns by how much the start has missed the first recorded command. All commands are delayed by that, and keep their intervals. */
+    private Duration lateness() {
+        Duration late = steps.isEmpty()
+                ? Duration.ZERO
+                : run.elapsed().minus(steps.getFirst().cue().time());
+        return late.isNegative() ? Duration.ZERO : late;
     }
 
     private synchronized void fail(String name, String reason) {

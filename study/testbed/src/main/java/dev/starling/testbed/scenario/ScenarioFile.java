@@ -224,7 +224,10 @@ public final class ScenarioFile {
         try {
             root = YAML.readTree(text);
         } catch (JacksonException e) {
-            throw new IllegalArgumentException(problem(e.getOriginalMessage()) + line(e), e);
+            // An error of the YAML scanner has several lines, which state its position.
+            String message = e.getOriginalMessage().strip();
+            throw new IllegalArgumentException(
+                    problem(message.replaceAll("\\s+", " ")) + (e.getCause() == null ? line(e) : ""), e);
         }
         if (!root.isObject()) {
             throw new IllegalArgumentException(
@@ -251,8 +254,8 @@ public final class ScenarioFile {
     private static void rejectUnknownKeys(JsonNode node, Set<String> keys, String where) {
         for (String key : node.propertyNames()) {
             if (!keys.contains(key)) {
-                throw new IllegalArgumentException(
-                        "there is no key \"" + where + key + "\"; the keys are " + new TreeSet<>(keys));
+                throw new IllegalArgumentException("there is no key \"" + where + key + "\"; the keys are "
+                        + new TreeSet<>(keys) + ". Within braces, a text that contains a comma needs quotes");
             }
         }
     }

@@ -26,6 +26,8 @@ public final class Runs {
     /** A run to start, of which the first {@code skipped} steps run before the page shows it. */
     private record Request(Scenario scenario, int skipped, CompletableFuture<Shown> shown) {}
 
+    static final String ENDED_EARLY = "the run has ended before it was ready";
+
     private final Scenario first;
     private final List<EventStream> readers = new ArrayList<>();
     private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
@@ -78,7 +80,7 @@ public final class Runs {
     }
 
     private static void abandon(Request request) {
-        request.shown.completeExceptionally(new RejectedExecutionException("the run has ended before it was ready"));
+        request.shown.completeExceptionally(new RejectedExecutionException(ENDED_EARLY));
     }
 
     /**

@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -46,6 +47,7 @@ final class TestbedRoutes implements Site {
     private final Map<Long, CompletableFuture<Answer>> polled =
             Collections.synchronizedMap(BoundedMap.fifo(POLLED_MAX));
     private final AtomicLong lastPolled = new AtomicLong();
+    private CompletableFuture<?> lastPassed = CompletableFuture.completedFuture(true);
 
     TestbedRoutes(Runs runs) {
         this.runs = runs;
@@ -102,15 +104,14 @@ final class TestbedRoutes implements Site {
         UnaryOperator<String> field = name -> JsonBytes.field(request.body(), name);
         Scenario current = runs.current().run().script().asRead();
         return switch (request.path()) {
-            case "/api/control" -> command(run -> run.now(field.apply("command")));
-            case "/api/give-up" -> command(run -> run.giveUp(field.apply("command")));
-            case "/api/pace" -> command(run -> run.setSpeed(field.apply("speed")));
-            case "/api/begin" ->
-                whenReady(shown -> {
-                    long number = lastPolled.incrementAndGet();
-                    polled.put(number, shown.run().now(field.apply("command")));
-                    return poll(number);
-                });
+            case "/api/control" -> command(Run::now, field.apply("command"));
+            case "/api/give-up" -> command(Run::giveUp, field.apply("command"));
+            case "/api/pace" -> command(Run::setSpeed, field.apply("speed"));
+            case "/api/begin" -> {
+                long number = lastPolled.incrementAndGet();
+                polled.put(number, inOrder(Run::now, field.apply("command")));
+                yield poll(number);
+            }
             case "/api/replay" ->
                 start(Recording.parse(
                         Recording.whole(field.apply("file").lines().toList())));
@@ -169,9 +170,21 @@ final class TestbedRoutes implements Site {
         return WebAnswer.json(JsonBytes.object(json -> json.writeBooleanProperty("ok", true)));
     }
 
-    private WebAnswer command(Function<Run, CompletableFuture<Answer>> command) {
-        return whenReady(
-                shown -> await(command.apply(shown.run()).thenApply(answer -> WebAnswer.json(RunJson.answer(answer)))));
+    private WebAnswer command(BiFunction<Run, String, CompletableFuture<Answer>> command, String text) {
+        return await(inOrder(command, text).thenApply(answer -> WebAnswer.json(RunJson.answer(answer))));
+    }
+
+    /** Passes a command to the run once that is ready, and after those that have arrived before it. */
+    private synchronized CompletableFuture<Answer> inOrder(
+            BiFunction<Run, String, CompletableFuture<Answer>> command, String text) {
+        CompletableFuture<Runs.Shown> shown = runs.current().shown();
+        CompletableFuture<CompletableFuture<Answer>> passed = lastPassed
+                .thenCompose(_ -> shown)
+                .handle((ready, _) -> ready == null
+                        ? CompletableFuture.completedFuture(Answer.refused(Runs.ENDED_EARLY))
+                        : command.apply(ready.run(), text));
+        lastPassed = passed;
+        return passed.thenCompose(answer -> answer);
     }
 
     private WebAnswer poll(long number) {

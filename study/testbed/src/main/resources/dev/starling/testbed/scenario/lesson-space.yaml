@@ -41,12 +41,13 @@ event:
     say: The partition ends. Dave has added both milk and beer. Which of them will stay on the list, and will the stolen laptop get the cake?
     see: >-
       The milk stays, and Carol's device hides the beer. The removal names the last change by Dave that Alice had seen, and Dave's later
-      changes do not count. Timestamps could not decide this, because a thief can backdate them. The laptop cannot get the cake, which has the new key.
+      changes do not count. Timestamps could not decide this, because a thief can backdate them. The laptop gets the eggs, which
+      Bob added while Dave was a member, but not the cake, which has the new key.
   - do: restore dave
     press: Accept the hidden change
     expect: {agree: true, bobList: "beer, bread, cake, eggs, milk", bobMembers: 3}
     check: An administrator can restore hidden changes without readmitting their author
-    say: It turns out that Dave himself added the beer, just before the theft. Is that change lost?
+    say: It turns out that there was no thief. Dave had only mislaid the laptop, and has added the beer. Is that change lost?
     see: >-
-      No. The devices have hidden it, but not deleted it, so Alice can accept it. The stolen laptop stays removed, and Dave needs an
-      invitation for a new device.
+      No. The devices have hidden it, but not deleted it, so Alice can accept it. The laptop stays removed until Dave gets a new
+      invitation.

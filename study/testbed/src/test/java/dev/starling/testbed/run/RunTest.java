@@ -194,6 +194,19 @@ class RunTest {
     }
 
     @Test
+    void a_replay_whose_peers_are_ready_late_keeps_the_intervals_of_its_commands() {
+        Scenario replay = Recording.parse(List.of(
+                Recording.head(ScenarioFile.parse(PEERS_LESSON).setup()),
+                "{\"atNs\":1,\"do\":\"ping 0 3\"}",
+                "{\"atNs\":2000000001,\"do\":\"kill 3\"}"));
+        try (SimulatedRun played = SimulatedRun.play(replay)) {
+            List<Run.Moment> commands = played.run().commands();
+
+            assertThat(commands.getLast().at().minus(commands.getFirst().at())).hasSeconds(2);
+        }
+    }
+
+    @Test
     void the_explanation_of_an_overlays_step_follows_the_round_that_shows_it() {
         try (SimulatedRun played = SimulatedRun.play(ScenarioFile.parse(OVERLAY_LESSON))) {
             assertThat(played.events())

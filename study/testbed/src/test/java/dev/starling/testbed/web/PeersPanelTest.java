@@ -3,6 +3,10 @@ package dev.starling.testbed.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.testbed.MainJob;
+import dev.starling.testbed.SimulatedRun;
+import dev.starling.testbed.Topology;
+import dev.starling.testbed.live.PeersProtocol;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
 import java.io.BufferedReader;
@@ -12,6 +16,8 @@ import java.net.URI;
 import java.net.URLConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What several open pages are told. */
 @Timeout(120)
@@ -35,6 +41,23 @@ final class PeersPanelTest {
             }
         }
         return told.toString();
+    }
+
+    @ParameterizedTest
+    @EnumSource(MainJob.Transport.class)
+    void looking_at_a_peer_does_not_change_the_run(MainJob.Transport transport) {
+        try (SimulatedRun testbed =
+                SimulatedRun.of(PeersProtocol.forTest(transport, Topology.parse("ring"), 3), 3, 1)) {
+            testbed.obey("publish 0 hello");
+            String before = testbed.run().traceHash();
+            MainJob job = testbed.peers().job();
+
+            assertThat(job.counters(1)).isNotEmpty();
+            assertThat(job.table()).contains(job.row(1));
+            assertThat(testbed.peers().status().text()).isNotEmpty();
+
+            assertThat(testbed.run().traceHash()).isEqualTo(before);
+        }
     }
 
     @Test

@@ -46,7 +46,7 @@ async function keepItem(id, heading = '') {
     text: item.text, of: item.of, from: item.from, peers: [...there, ...live.seeds.keys()], round: /^(ring|line)$/.test(conditionsAt(item.publishedNs).topology),
     links: [...links ?? [], ...way.filter(hop => !links || hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])],
     hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), watchedMs: (savedNs - item.publishedNs) / 1e6,
-    messages, lost: messages && Number(spans[0].attributes['copies lost']),
+    messages, lost: messages && (Number(spans[0].attributes['copies lost']) || (live.run.transport === 'udp' ? 0 : 'none, because streams resend lost packets')),
   });
 }
 

@@ -105,7 +105,7 @@ function arrive(places, inHistory, takesFocus) {
     panel.showView?.(run.scenario.steps.slice(0, run.done).findLast(step => step.show)?.show);
   }
   show();
-  if (takesFocus && !document.activeElement.closest('main, aside, dialog[open]')) {
+  if (takesFocus && (!document.activeElement.closest('main, aside, dialog[open]') || document.activeElement.ariaDisabled === 'true')) {
     $('caption-buttons').querySelector('button')?.focus({ preventScroll: true });
   }
   if (run.scenario && innerWidth <= 860) {

@@ -148,8 +148,8 @@ export function drawWay(walk, { context, width, height }) {
 export function drawShares({ context, width, height }) {
   const { rounds } = now;
   const wide = Math.min(26, (width - 2) / Math.max(1, rounds.length));
-  rounds.forEach(([, event, , , possible, reached], index) => {
-    const share = possible ? Math.min(1, reached / possible) : 1;
+  rounds.forEach(([, event, , wanted, , reached], index) => {
+    const share = wanted ? Math.min(1, reached / wanted) : 1;
     context.fillStyle = colour(share === 1 ? 'good' : share > 0.8 ? 'warm' : 'bad');
     context.fillRect(index * wide + 1, height - 4 - (height - 20) * share, Math.max(1, wide - 2), (height - 20) * share + 2);
     if (event) {
@@ -157,5 +157,5 @@ export function drawShares({ context, width, height }) {
       context.fillRect(index * wide + 1, 2, Math.max(1, wide - 2), 4);
     }
   });
-  $('shares-alt').textContent = rounds.length ? `${counted(rounds.length, 'round')}; the last reached ${rounds.at(-1)[5]} of ${rounds.at(-1)[4]}.` : 'No round has finished.';
+  $('shares-alt').textContent = rounds.length ? `${counted(rounds.length, 'round')}; the last reached ${rounds.at(-1)[5]} of ${rounds.at(-1)[3]}.` : 'No round has finished.';
 }

@@ -113,14 +113,16 @@ const stepTable = walk => walk?.requests ? requestTable(describe(walk), walk) : 
 function roundTable() {
   const rounds = now.rounds.toReversed();
   const made = table('Success rate of the finished rounds', [
-    ['Round', round => round[0], true], ['Success', round => `${round[5]} of ${round[4]}`, true], ...(now.overlay === 'gossipsub' ? [] : [['Hops', round => round[6], true]]),
+    ['Round', round => round[0], true], ['Success', round => `${round[5]} of ${round[3]}`, true], ...(now.overlay === 'gossipsub' ? [] : [['Hops', round => round[6], true]]),
     ['Messages', round => round[9], true], ['Slowest', round => round[8] == null ? '–' : Math.round(round[8]) + ' ms', true],
   ], rounds);
-  // The events before a round are listed below it.
+  // The events before a round are listed below it, and so are the targets that no protocol could have reached.
   [...made.tBodies[0].rows].forEach((row, index) => {
-    if (rounds[index][1]) {
+    const [, happened, , wanted, possible] = rounds[index];
+    const remark = [happened, possible < wanted && `${wanted - possible} of ${wanted} could not succeed`].filter(Boolean).join('; ');
+    if (remark) {
       const cell = made.tBodies[0].insertRow(row.sectionRowIndex + 1).insertCell();
-      Object.assign(cell, { colSpan: row.cells.length, className: 'happened', textContent: rounds[index][1] });
+      Object.assign(cell, { colSpan: row.cells.length, className: 'happened', textContent: remark });
     }
   });
   return made;
@@ -138,7 +140,7 @@ function draw() {
     fill($('now'), walk ? describe(walk) : '');
     const hasBuckets = walk?.requests && now.known.has(walk.from);
     fill($('routing-title'), hasBuckets ? `Routing table of peer ${walk.from}` : 'Routing table');
-    fill($('buckets'), [walk?.from, walk?.contacts], () => hasBuckets ? [bucketTable(walk)] : []);
+    fill($('buckets'), [walk?.from, walk?.contacts, now.known.size], () => hasBuckets ? [bucketTable(walk)] : []);
     if ($('steps').parentElement.open) {
       const sent = walk?.requests?.filter(request => !(request[2] > walk.untilMs)).length;
       fill($('steps'), [$('now').textContent, walk?.steps.length, walk?.steps[0], sent], () => [stepTable(walk)]);

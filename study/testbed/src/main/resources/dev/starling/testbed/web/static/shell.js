@@ -87,7 +87,10 @@ onRun(() => {
     location.reload();
   }
   fill($('forms'), run.forms, () => run.forms.flatMap(([form, effect]) => [element('dt', form), element('dd', effect)]));
-  $('line').placeholder = run.forms[0]?.[0] ?? '';
+  const placeholder = run.forms[0]?.[0] ?? '';
+  if ($('line').placeholder !== placeholder) {
+    Object.assign($('line'), { placeholder, value: '' }); // The run has other commands than the previous one.
+  }
   if (panel || run.starting) {
     showConnection();
   }

@@ -186,6 +186,11 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
     }
 
     @Override
+    public void inspectHost(Runnable reader) {
+        loop.inspect(reader);
+    }
+
+    @Override
     public LinkLoop hostLoop() {
         return loop;
     }

@@ -25,6 +25,7 @@ public final class SimLinkLoop implements LinkLoop {
     private final HostClock clock;
     private @Nullable LongSupplier lagNs;
     private long lastNs;
+    private int queued;
     private boolean running;
     private boolean closed;
 
@@ -52,7 +53,20 @@ public final class SimLinkLoop implements LinkLoop {
         if (lag != null) {
             lastNs = Math.max(lastNs, nowNs + (running ? 0 : lag.getAsLong()));
         }
-        time.at(Math.max(nowNs, lastNs), () -> runIfOpen(task));
+        queued++;
+        time.at(Math.max(nowNs, lastNs), () -> {
+            queued--;
+            runIfOpen(task);
+        });
+    }
+
+    /** Like {@link #execute}, but without an event if neither the simulation nor this loop has anything in progress. */
+    void inspect(Runnable reader) {
+        if (time.inEvent() || queued > 0) {
+            execute(reader);
+        } else {
+            runIfOpen(reader);
+        }
     }
 
     private void runIfOpen(Runnable task) {
