@@ -209,7 +209,7 @@ class TestbedCommandsTest {
             assertThat(result.exitCode()).isOne();
             assertThat(result.err())
                     .contains("port " + taken.getLocalPort() + " is taken by another program", "--port 0");
-            assertThat(result.out()).contains("0 -> 1: ");
+            assertThat(result.out()).isEmpty();
         }
     }
 

@@ -6,7 +6,12 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Response;
 import com.microsoft.playwright.options.ColorScheme;
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.testbed.MainJob;
+import dev.starling.testbed.Topology;
+import dev.starling.testbed.live.PeersProtocol;
 import dev.starling.testbed.observe.Observation;
+import dev.starling.testbed.run.Protocol;
+import dev.starling.testbed.run.Setup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,6 +68,7 @@ final class PageInBrowserAttackTest {
                 exchange.close();
             });
             stranger.start();
+            long before = obeyed(testbed);
             try {
                 Page browser = chromium.page(800, 600, ColorScheme.DARK);
                 // Its user has our page open, too, so whatever a browser would add by itself is there to be added.
@@ -79,7 +85,7 @@ final class PageInBrowserAttackTest {
                                 .filter(frame -> frame.url()
                                         .startsWith(testbed.page().url().replaceFirst("#.*", ""))))
                         .isEmpty();
-                assertThat(obeyed(testbed)).isZero();
+                assertThat(obeyed(testbed)).isEqualTo(before);
                 assertThat(testbed.peers().overview().peers()).hasSize(4);
             } finally {
                 stranger.stop(0);
@@ -112,8 +118,11 @@ final class PageInBrowserAttackTest {
                 "{{constructor.constructor('alert(1)')()}}",
                 "{b|rich}<br>%{a}",
                 "\u202egnp.exe\u2028\u0000");
+        // Without other traces, the list has only the publications.
+        Protocol ring = PeersProtocol.forTest(MainJob.Transport.UDP, Topology.parse("ring"), 4);
+        Setup untraced = new Setup(ring, 4, 1, /* simulated= */ true, Setup.Links.DEFAULT, /* traceRate= */ 0);
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.simulated(4, "ring", 1)) {
+                Testbed testbed = Testbed.of(untraced)) {
             Page page = chromium.page(1440, 900, ColorScheme.DARK);
             page.navigate(testbed.page().url());
             page.waitForFunction("() => window.starling?.network().nodes.length > 3");

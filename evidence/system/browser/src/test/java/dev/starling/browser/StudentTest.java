@@ -165,7 +165,8 @@ final class StudentTest {
                 page.click(CONTINUE);
             }
             Chromium.sees(page, "#caption-text", "The lesson is finished");
-            assertThat(page.locator("#caption-checks .no").count()).isZero();
+            // The checks of an overlay hold once the round after the last step has ended.
+            page.waitForFunction("() => !document.querySelector('#caption-checks .no')");
             assertThat(chromium.errors()).isEmpty();
         }
     }

@@ -29,14 +29,14 @@ event:
       Give the same users another program. Gnutella has no server. A peer sends its query to a few neighbours, and they forward it to
       theirs (Clip2, "The Gnutella Protocol Specification v0.4", 2001). What will a search cost without a server?
     see: >-
-      Watch the next round. Every song is found again, a few hops away. With a server, a round took about seventy messages. Now it takes
-      about twenty times as many, as the table of rounds shows when the round ends.
+      Watch the next round. Every song that some peer has is found again, a few hops away. With a server, a round took about seventy
+      messages. Now it takes about twenty times as many, as the table of rounds shows when the round ends.
   - round: 8
     do: kill 30%
     press: Switch 30 % of the peers off
     say: Gnutella has no server to switch off. Will searches still succeed if 30 % of the peers fail?
     see: >-
-      They do. A song that only those peers had is gone, and the table counts only searches that can succeed. Gnutella withstands random
+      They do. A song that only those peers had is gone, and the table says how many searches could not succeed. Gnutella withstands random
       failures well, but not the loss of its best-connected peers (Saroiu, Gummadi and Gribble, "A Measurement Study of Peer-to-Peer File
       Sharing Systems", 2002). The next lesson follows a single query, hop by hop.
 checks: {reached-at-last: 1, healed-within: 2}
