@@ -32,6 +32,7 @@ public final class Runs {
     private final List<EventStream> readers = new ArrayList<>();
     private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
     private Request taken;
+    private int takenCount = 1;
     private @Nullable Request requested;
     private @Nullable Current current;
 
@@ -44,7 +45,7 @@ public final class Runs {
     /** Makes a run that is about to start the current one, so that the page can show its progress. */
     public synchronized void starting(Run run) {
         closePanel();
-        current = new Current(current == null ? 1 : current.number + 1, run, taken.shown);
+        current = new Current(takenCount, run, taken.shown);
         begun.complete(true);
     }
 
@@ -75,6 +76,7 @@ public final class Runs {
             return Optional.empty();
         }
         taken = requested;
+        takenCount++;
         requested = null;
         return Optional.of(taken.scenario);
     }
@@ -111,7 +113,7 @@ public final class Runs {
 
     /** Returns how far the start has come, unless a run is ready and no other has been requested in its place. */
     synchronized Optional<Run.Stage> startOf(Current run) {
-        if (requested != null || !run.shown.equals(taken.shown)) {
+        if (requested != null || run.number < takenCount) {
             return Optional.of(new Run.Stage("ending the previous run", 0, 0));
         }
         return run.shown.isDone() ? Optional.empty() : Optional.of(run.run.stage());
