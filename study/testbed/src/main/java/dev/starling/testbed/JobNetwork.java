@@ -16,6 +16,7 @@ import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Cuts;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Flights;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Watch;
@@ -47,7 +48,7 @@ final class JobNetwork {
     private final Map<PeerId, Integer> byPeerId = new ConcurrentHashMap<>();
     private final Map<Bytes, Integer> byId = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> bySite = new HashMap<>();
-    private List<Topology.Edge> links = List.of();
+    private List<Edge> links = List.of();
 
     JobNetwork(World world, Watch watch, Deliveries deliveries) {
         this.deliveries = deliveries;
@@ -281,10 +282,10 @@ final class JobNetwork {
      *
      * @param now the links, sorted and without duplicates
      */
-    synchronized void links(List<Topology.Edge> now) {
+    synchronized void links(List<Edge> now) {
         long nowNs = nowNs();
         int old = 0;
-        for (Topology.Edge edge : now) {
+        for (Edge edge : now) {
             while (old < links.size() && links.get(old).compareTo(edge) < 0) {
                 gone(nowNs, links.get(old++));
             }
@@ -300,7 +301,7 @@ final class JobNetwork {
         links = now;
     }
 
-    private void gone(long nowNs, Topology.Edge edge) {
+    private void gone(long nowNs, Edge edge) {
         watch.saw(new Observation.LinkDown(nowNs, edge.low(), edge.high()));
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.testbed;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Edge;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +25,10 @@ final class LinkDialer {
     private final World world;
     private final JobClock clock;
     private final Progress progress;
-    private final BiPredicate<Topology.Edge, Duration> dial;
+    private final BiPredicate<Edge, Duration> dial;
 
     /** @param dial establishes one link within a timeout, and returns whether it is up */
-    LinkDialer(World world, JobClock clock, Progress progress, BiPredicate<Topology.Edge, Duration> dial) {
+    LinkDialer(World world, JobClock clock, Progress progress, BiPredicate<Edge, Duration> dial) {
         this.world = world;
         this.clock = clock;
         this.progress = progress;
@@ -35,9 +36,9 @@ final class LinkDialer {
     }
 
     /** Dials until all links are up, or no further one has come up within the timeout. Returns whether all are up. */
-    boolean dialAll(List<Topology.Edge> edges, Duration timeout) {
+    boolean dialAll(List<Edge> edges, Duration timeout) {
         JobClock.Deadline deadline = clock.deadline(timeout);
-        List<Topology.Edge> left = dialOnce(edges, timeout);
+        List<Edge> left = dialOnce(edges, timeout);
         while (!left.isEmpty()) {
             deadline.progress(edges.size() - left.size());
             if (deadline.hasPassed()) {
@@ -50,13 +51,13 @@ final class LinkDialer {
     }
 
     /** Dials each link once, and returns those that failed. */
-    List<Topology.Edge> dialOnce(List<Topology.Edge> edges, Duration timeout) {
+    List<Edge> dialOnce(List<Edge> edges, Duration timeout) {
         return dialInBatches(edges, edges.size(), timeout);
     }
 
     /** Real batches grow only while the machine keeps up, because otherwise all their handshakes time out together. */
-    private List<Topology.Edge> dialInBatches(List<Topology.Edge> edges, int total, Duration timeout) {
-        List<Topology.Edge> failed = new ArrayList<>();
+    private List<Edge> dialInBatches(List<Edge> edges, int total, Duration timeout) {
+        List<Edge> failed = new ArrayList<>();
         int realBatch = REAL_BATCH_MIN;
         for (int begin = 0; begin < edges.size(); ) {
             int end = Math.min(edges.size(), begin + (world instanceof SimulatedWorld ? SIMULATED_BATCH : realBatch));
@@ -72,10 +73,10 @@ final class LinkDialer {
         return failed;
     }
 
-    private List<Topology.Edge> dialBatch(List<Topology.Edge> edges, Duration timeout, IntConsumer reportLinked) {
+    private List<Edge> dialBatch(List<Edge> edges, Duration timeout, IntConsumer reportLinked) {
         List<Pending<Boolean>> results = new ArrayList<>();
         AtomicInteger made = new AtomicInteger();
-        for (Topology.Edge edge : edges) {
+        for (Edge edge : edges) {
             Pending<Boolean> result = world.pending();
             world.spawn("link", () -> {
                 boolean linked = dial.test(edge, timeout);
@@ -84,7 +85,7 @@ final class LinkDialer {
             });
             results.add(result);
         }
-        List<Topology.Edge> failed = new ArrayList<>();
+        List<Edge> failed = new ArrayList<>();
         for (int i = 0; i < edges.size(); i++) {
             // A simulated batch computes for seconds, and only a report of progress can cancel it.
             JobClock.Deadline deadline = clock.deadline(timeout.multipliedBy(2));

@@ -1,6 +1,7 @@
 package dev.starling.testbed;
 
 import dev.starling.testbed.observe.Cuts;
+import dev.starling.testbed.observe.Edge;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -10,25 +11,25 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /** The links that a job's peers should have: those of the topology, and those of peers that were added later. */
 final class LinkPlan {
-    private final SortedSet<Topology.Edge> wanted = new ConcurrentSkipListSet<>();
+    private final SortedSet<Edge> wanted = new ConcurrentSkipListSet<>();
 
     LinkPlan() {}
 
     /** Replaces the planned links. */
-    void replaceWith(Collection<Topology.Edge> edges) {
+    void replaceWith(Collection<Edge> edges) {
         wanted.clear();
         wanted.addAll(edges);
     }
 
     void joined(int peer, Collection<Integer> neighbours) {
-        neighbours.forEach(neighbour -> wanted.add(Topology.Edge.of(peer, neighbour)));
+        neighbours.forEach(neighbour -> wanted.add(Edge.of(peer, neighbour)));
     }
 
-    List<Topology.Edge> all() {
+    List<Edge> all() {
         return List.copyOf(wanted);
     }
 
-    boolean wants(Topology.Edge edge) {
+    boolean wants(Edge edge) {
         return wanted.contains(edge);
     }
 
@@ -37,8 +38,8 @@ final class LinkPlan {
     }
 
     /** Returns the planned links that are absent although they are not cut. */
-    List<Topology.Edge> missing(Collection<Topology.Edge> present, Cuts cuts) {
-        Set<Topology.Edge> there = new HashSet<>(present);
+    List<Edge> missing(Collection<Edge> present, Cuts cuts) {
+        Set<Edge> there = new HashSet<>(present);
         return wanted.stream()
                 .filter(edge -> !there.contains(edge) && cuts.passes(edge.low(), edge.high()))
                 .toList();

@@ -2,6 +2,7 @@ package dev.starling.testbed;
 
 import dev.starling.peer.World;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
@@ -252,7 +253,7 @@ public abstract sealed class MainJob implements AutoCloseable permits SrpJob, St
         member(one);
         member(other);
         net.cuts().heal(one, other);
-        if (plan.wants(Topology.Edge.of(one, other))) {
+        if (plan.wants(Edge.of(one, other))) {
             relink(one, other);
         }
     }
@@ -264,7 +265,7 @@ public abstract sealed class MainJob implements AutoCloseable permits SrpJob, St
     public void partition(List<List<Integer>> parts) {
         parts.forEach(part -> part.forEach(this::member));
         net.cuts().partition(parts);
-        for (Topology.Edge edge : picture().links()) {
+        for (Edge edge : picture().links()) {
             if (!net.cuts().passes(edge.low(), edge.high())) {
                 sever(edge.low(), edge.high());
             }
@@ -296,18 +297,18 @@ public abstract sealed class MainJob implements AutoCloseable permits SrpJob, St
      * @param links the links among the peers, sorted
      * @param summary the totals since the start
      */
-    public record Picture(List<Row> rows, List<Topology.Edge> links, Summary summary) {}
+    public record Picture(List<Row> rows, List<Edge> links, Summary summary) {}
 
     /** Returns the complete status. It queries each peer once, which is slow with ten thousand peers. */
     public abstract Picture picture();
 
     /** Returns the current links, sorted. */
-    public List<Topology.Edge> links() {
+    public List<Edge> links() {
         return picture().links();
     }
 
     /** Returns those links of the latest {@link #picture} that pass through a third peer, sorted. This method is thread-safe. */
-    public List<Topology.Edge> proxiedLinks() {
+    public List<Edge> proxiedLinks() {
         return List.of();
     }
 
@@ -389,12 +390,12 @@ public abstract sealed class MainJob implements AutoCloseable permits SrpJob, St
     abstract void relink(int one, int other);
 
     /** Returns the planned links that are down although they are not cut. */
-    List<Topology.Edge> missingLinks() {
+    List<Edge> missingLinks() {
         return plan.missing(links(), net.cuts());
     }
 
     /** Returns the planned links that are not cut. */
-    List<Topology.Edge> uncutLinks() {
+    List<Edge> uncutLinks() {
         return plan.missing(List.of(), net.cuts());
     }
 
@@ -408,11 +409,11 @@ public abstract sealed class MainJob implements AutoCloseable permits SrpJob, St
         return neighbours;
     }
 
-    Set<Topology.Edge> wanted(Topology topology) {
+    Set<Edge> wanted(Topology topology) {
         List<Integer> numbers = numbers();
-        TreeSet<Topology.Edge> wanted = new TreeSet<>();
-        for (Topology.Edge edge : edges(topology, numbers.size())) {
-            wanted.add(Topology.Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
+        TreeSet<Edge> wanted = new TreeSet<>();
+        for (Edge edge : edges(topology, numbers.size())) {
+            wanted.add(Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
         }
         return wanted;
     }
@@ -422,7 +423,7 @@ public abstract sealed class MainJob implements AutoCloseable permits SrpJob, St
         return random.nextInt(bound);
     }
 
-    synchronized List<Topology.Edge> edges(Topology topology, int peers) {
+    synchronized List<Edge> edges(Topology topology, int peers) {
         return topology.edges(peers, random);
     }
 

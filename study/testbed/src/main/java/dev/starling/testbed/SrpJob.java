@@ -14,6 +14,7 @@ import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +132,7 @@ public final class SrpJob extends MainJob {
     /** Whether the protocol chooses the links, instead of the job. */
     private final boolean selfOrganizing;
 
-    private volatile List<Topology.Edge> proxiedLinks = List.of();
+    private volatile List<Edge> proxiedLinks = List.of();
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         super(world, settings, progress, traces, watch, CHANNELS_MAX);
@@ -166,8 +167,7 @@ public final class SrpJob extends MainJob {
             net.reachable(-1 - number, seed.srpEndpoint());
             net.joined(-1 - number, seed, seed.srpEndpoint().toString());
         }
-        List<Topology.Edge> edges =
-                selfOrganizing ? List.of() : settings.topology().edges(settings.peers(), random);
+        List<Edge> edges = selfOrganizing ? List.of() : settings.topology().edges(settings.peers(), random);
         plan.replaceWith(edges);
         Map<Integer, List<Integer>> lower = new HashMap<>();
         edges.forEach(edge ->
@@ -183,7 +183,7 @@ public final class SrpJob extends MainJob {
         }
         boolean started = selfOrganizing ? awaitIntroductions() && ready : ready && awaitLinks(edges);
         snapshots &= 2 * plan.all().size() <= CHANNELS_MAX;
-        for (Topology.Edge edge : plan.all()) {
+        for (Edge edge : plan.all()) {
             member(edge.high()).open(member(edge.low()));
         }
         members.values().forEach(this::trade);
@@ -291,10 +291,10 @@ public final class SrpJob extends MainJob {
         return (int) picture().rows().stream().filter(row -> row.links() > 0).count();
     }
 
-    private boolean awaitLinks(List<Topology.Edge> edges) {
+    private boolean awaitLinks(List<Edge> edges) {
         JobClock.Deadline deadline = clock.deadline(settings.patience());
         int linked = 0;
-        for (Topology.Edge edge : edges) {
+        for (Edge edge : edges) {
             while (!linked(edge.low(), edge.high()) || !linked(edge.high(), edge.low())) {
                 if (deadline.left().isNegative()) {
                     return false;
@@ -407,9 +407,9 @@ public final class SrpJob extends MainJob {
      * Introduces the ends of the missing links until all are up or the timeout expires, and returns the number still
      * missing.
      */
-    private int mend(List<Topology.Edge> missing, Duration timeout) {
+    private int mend(List<Edge> missing, Duration timeout) {
         JobClock.Deadline deadline = clock.deadline(timeout);
-        List<Topology.Edge> left = missing;
+        List<Edge> left = missing;
         while (!left.isEmpty() && !deadline.hasPassed()) {
             left.forEach(edge -> introduce(member(edge.low()), member(edge.high())));
             clock.sleep(RETRY_INTERVAL);
@@ -432,19 +432,19 @@ public final class SrpJob extends MainJob {
     /** Removes the links that the new topology lacks, and starts to establish the missing ones. */
     @Override
     public void shape(Topology topology) {
-        Set<Topology.Edge> wanted = wanted(topology);
-        Set<Topology.Edge> present = new TreeSet<>(links());
-        Set<Topology.Edge> before = new TreeSet<>(present);
+        Set<Edge> wanted = wanted(topology);
+        Set<Edge> present = new TreeSet<>(links());
+        Set<Edge> before = new TreeSet<>(present);
         before.addAll(plan.all());
         plan.replaceWith(wanted);
         net.cuts().reshape(before.stream().map(SrpJob::pair), wanted.stream().map(SrpJob::pair));
         snapshots &= 2 * wanted.size() <= CHANNELS_MAX;
-        for (Topology.Edge edge : before) {
+        for (Edge edge : before) {
             if (!snapshots || !wanted.contains(edge)) {
                 member(edge.low()).disconnect(member(edge.high()));
             }
         }
-        for (Topology.Edge edge : wanted) {
+        for (Edge edge : wanted) {
             if (!present.contains(edge)) {
                 introduce(member(edge.low()), member(edge.high()));
             }
@@ -456,20 +456,20 @@ public final class SrpJob extends MainJob {
         uncutLinks().forEach(edge -> member(edge.low()).reopen(member(edge.high())));
     }
 
-    private static List<Integer> pair(Topology.Edge edge) {
+    private static List<Integer> pair(Edge edge) {
         return List.of(edge.low(), edge.high());
     }
 
     @Override
-    public List<Topology.Edge> proxiedLinks() {
+    public List<Edge> proxiedLinks() {
         return proxiedLinks;
     }
 
     @Override
     public Picture picture() {
-        Set<Topology.Edge> proxied = new TreeSet<>();
+        Set<Edge> proxied = new TreeSet<>();
         List<Row> rows = new ArrayList<>();
-        List<Topology.Edge> links = new ArrayList<>();
+        List<Edge> links = new ArrayList<>();
         int linkEnds = 0;
         for (Member member : members.values()) {
             PeerStatus status;
@@ -486,7 +486,7 @@ public final class SrpJob extends MainJob {
                 net.number(link.peerId())
                         .filter(number -> number < 0 || members.containsKey(number))
                         .filter(number -> !net.cuts().apart(member.number, number))
-                        .map(other -> Topology.Edge.of(member.number, other))
+                        .map(other -> Edge.of(member.number, other))
                         .ifPresent(edge -> {
                             links.add(edge);
                             if (edge.low() >= 0 && link.path().equals("proxied")) {
@@ -495,7 +495,7 @@ public final class SrpJob extends MainJob {
                         });
             }
         }
-        List<Topology.Edge> sorted = links.stream().sorted().distinct().toList();
+        List<Edge> sorted = links.stream().sorted().distinct().toList();
         net.links(sorted);
         proxiedLinks = List.copyOf(proxied);
         return new Picture(

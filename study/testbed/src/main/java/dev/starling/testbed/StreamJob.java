@@ -12,6 +12,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -189,7 +190,7 @@ public final class StreamJob extends MainJob {
     @Override
     public boolean start() {
         clock.start();
-        List<Topology.Edge> edges = settings.topology().edges(settings.peers(), random);
+        List<Edge> edges = settings.topology().edges(settings.peers(), random);
         snapshots = settings.banks() && 2 * edges.size() <= CHANNELS_MAX;
         for (int i = 0; i < settings.peers(); i++) {
             add(List.of());
@@ -200,13 +201,13 @@ public final class StreamJob extends MainJob {
     }
 
     /** Establishes a link and returns whether it is up. It also returns true if either peer has been killed. */
-    private boolean link(Topology.Edge edge, Duration timeout) {
+    private boolean link(Edge edge, Duration timeout) {
         Member from = members.get(edge.high());
         Member to = members.get(edge.low());
         return from == null || to == null || link(from, to, timeout);
     }
 
-    private void reopen(Topology.Edge edge) {
+    private void reopen(Edge edge) {
         Member from = members.get(edge.high());
         Member to = members.get(edge.low());
         if (from != null && to != null && !(from.hasChannelsWith(to) && to.hasChannelsWith(from))) {
@@ -295,7 +296,7 @@ public final class StreamJob extends MainJob {
             if (rtt.isEmpty() && span instanceof Traced traced) {
                 traced.fail(Pinger.NO_ANSWER);
             }
-            if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
+            if (!linked && !plan.wants(Edge.of(from, to))) {
                 // The connection was opened only for this ping and is not part of the topology.
                 disconnect(source, other);
             }
@@ -365,9 +366,9 @@ public final class StreamJob extends MainJob {
 
     @Override
     public void shape(Topology topology) {
-        Set<Topology.Edge> wanted = wanted(topology);
+        Set<Edge> wanted = wanted(topology);
         plan.replaceWith(wanted);
-        for (Topology.Edge edge : links()) {
+        for (Edge edge : links()) {
             if (!wanted.contains(edge)) {
                 sever(edge.low(), edge.high());
             }
@@ -383,7 +384,7 @@ public final class StreamJob extends MainJob {
     @Override
     public Picture picture() {
         List<Row> rows = new ArrayList<>();
-        List<Topology.Edge> links = new ArrayList<>();
+        List<Edge> links = new ArrayList<>();
         int linkEnds = 0;
         for (Member member : members.values()) {
             List<Connection> connections = member.links();
@@ -392,10 +393,10 @@ public final class StreamJob extends MainJob {
             for (Connection connection : connections) {
                 net.number(connection.remote())
                         .filter(members::containsKey)
-                        .ifPresent(other -> links.add(Topology.Edge.of(member.number, other)));
+                        .ifPresent(other -> links.add(Edge.of(member.number, other)));
             }
         }
-        List<Topology.Edge> sorted = links.stream().sorted().distinct().toList();
+        List<Edge> sorted = links.stream().sorted().distinct().toList();
         net.links(sorted);
         return new Picture(
                 List.copyOf(rows),

@@ -1,5 +1,6 @@
 package dev.starling.testbed;
 
+import dev.starling.testbed.observe.Edge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -44,19 +45,6 @@ public record Topology(Kind kind, int degree) {
                     "not a topology: \"" + text + "\"; expected full, line, ring or random:K with K from 1 to 999");
         }
         return new Topology(Kind.RANDOM, Integer.parseInt(text.substring("random:".length())));
-    }
-
-    /** A link between two peers, the lower number first. */
-    public record Edge(int low, int high) implements Comparable<Edge> {
-        /** Returns the edge between two peers in either order. */
-        public static Edge of(int one, int other) {
-            return new Edge(Math.min(one, other), Math.max(one, other));
-        }
-
-        @Override
-        public int compareTo(Edge other) {
-            return low != other.low ? Integer.compare(low, other.low) : Integer.compare(high, other.high);
-        }
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.testbed.run.Scenario;
 import dev.starling.testbed.scenario.ScenarioLibrary;
@@ -21,7 +22,7 @@ class LinksBehindNatsTest {
         try (SimulatedRun started = SimulatedRun.start(scenario)) {
             MainJob job = started.peers().job();
             List<MainJob.Row> peers = job.table();
-            List<Topology.Edge> links = job.links();
+            List<Edge> links = job.links();
             assertThat(peers).allMatch(peer -> peer.links() > 0);
             assertThat(peers).anyMatch(peer -> peer.natType().equals("endpoint-restricted"));
             assertThat(links).hasSizeGreaterThanOrEqualTo(2 * peers.size());
@@ -48,7 +49,7 @@ class LinksBehindNatsTest {
         try (SimulatedWorld world = SimulatedWorld.seeded(1).nat(1, NatKind.PRCR);
                 MainJob job = MainJob.of(world, settings, Progress.NONE, Watch.NONE)) {
             assertThat(job.start()).isTrue();
-            List<Topology.Edge> planned = ring.edges(6, world.random());
+            List<Edge> planned = ring.edges(6, world.random());
             assertThat(job.links()).isEqualTo(planned);
 
             job.partition(List.of(List.of(0, 1, 2)));

@@ -8,6 +8,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Watch;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -83,7 +84,7 @@ class OverloadedJobTest {
 
     @Test
     void linking_continues_beyond_the_timeout_for_as_long_as_links_come_up() {
-        List<Topology.Edge> line = Topology.parse("line").edges(6, new SplittableRandom(1));
+        List<Edge> line = Topology.parse("line").edges(6, new SplittableRandom(1));
         LinkDialer slow = new LinkDialer(
                 world, clock, Progress.NONE, (edge, _) -> world.elapsed().toSeconds() >= edge.high());
         assertThat(slow.dialAll(line, ofSeconds(2))).isTrue();

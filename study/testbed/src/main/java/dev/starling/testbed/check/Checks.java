@@ -2,7 +2,7 @@ package dev.starling.testbed.check;
 
 import dev.starling.internal.core.text.Shares;
 import dev.starling.internal.core.text.Times;
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.run.Verdict;
 import java.util.Collections;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ public final class Checks {
 
     private static double degree(Ending ending) {
         Map<Integer, Integer> degrees = new HashMap<>();
-        for (Topology.Edge edge : ending.links()) {
+        for (Edge edge : ending.links()) {
             degrees.merge(edge.low(), 1, Integer::sum);
             degrees.merge(edge.high(), 1, Integer::sum);
         }

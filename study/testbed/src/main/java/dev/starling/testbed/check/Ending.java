@@ -1,8 +1,8 @@
 package dev.starling.testbed.check;
 
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Edge;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,12 +19,12 @@ import java.util.Set;
  * @param links the links between them
  */
 public record Ending(
-        long timeNs, List<Integer> peers, List<Topology.Edge> links, MainJob.Summary summary, Deliveries deliveries) {
+        long timeNs, List<Integer> peers, List<Edge> links, MainJob.Summary summary, Deliveries deliveries) {
     /** Returns the number of connected components. An isolated peer counts as one. */
     int parts() {
         Map<Integer, List<Integer>> neighbours = new HashMap<>();
         peers.forEach(peer -> neighbours.put(peer, new ArrayList<>()));
-        for (Topology.Edge edge : links) {
+        for (Edge edge : links) {
             if (neighbours.containsKey(edge.low()) && neighbours.containsKey(edge.high())) {
                 neighbours.computeIfPresent(edge.low(), (peer, others) -> with(others, edge.high()));
                 neighbours.computeIfPresent(edge.high(), (peer, others) -> with(others, edge.low()));

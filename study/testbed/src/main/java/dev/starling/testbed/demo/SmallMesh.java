@@ -1,6 +1,6 @@
 package dev.starling.testbed.demo;
 
-import dev.starling.testbed.Topology.Edge;
+import dev.starling.testbed.observe.Edge;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

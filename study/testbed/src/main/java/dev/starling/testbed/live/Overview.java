@@ -1,7 +1,7 @@
 package dev.starling.testbed.live;
 
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.run.Pace;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ public record Overview(
         long timeNs,
         Pace.State clock,
         List<MainJob.Row> peers,
-        List<Topology.Edge> links,
+        List<Edge> links,
         List<String> cut,
         Map<String, Long> drops,
         MainJob.Summary summary,

@@ -18,22 +18,11 @@ import java.util.stream.Stream;
  * immutable state.
  */
 public final class Cuts {
-    private record Pair(int low, int high) implements Comparable<Pair> {
-        @Override
-        public int compareTo(Pair other) {
-            return low != other.low ? Integer.compare(low, other.low) : Integer.compare(high, other.high);
-        }
-
-        static Pair of(int one, int other) {
-            return new Pair(Math.min(one, other), Math.max(one, other));
-        }
-    }
-
     /**
      * The cut links; the part number of each partitioned peer, with all other peers in part 0; and the pairs that a
      * topology change has unlinked, which do not count as faults.
      */
-    private record State(Set<Pair> pairs, Map<Integer, Integer> parts, Set<Pair> apart) {
+    private record State(Set<Edge> pairs, Map<Integer, Integer> parts, Set<Edge> apart) {
         boolean whole() {
             return pairs.isEmpty() && parts.isEmpty() && apart.isEmpty();
         }
@@ -59,14 +48,14 @@ public final class Cuts {
     public boolean passes(int one, int other) {
         State now = state;
         return now.whole()
-                || (!now.pairs.contains(Pair.of(one, other))
-                        && !now.apart.contains(Pair.of(one, other))
+                || (!now.pairs.contains(Edge.of(one, other))
+                        && !now.apart.contains(Edge.of(one, other))
                         && now.part(one) == now.part(other));
     }
 
     /** Returns whether a topology change has unlinked two peers. */
     public boolean apart(int one, int other) {
-        return state.apart.contains(Pair.of(one, other));
+        return state.apart.contains(Edge.of(one, other));
     }
 
     /**
@@ -77,23 +66,23 @@ public final class Cuts {
      * @param linked the pairs that the new topology links
      */
     public synchronized void reshape(Stream<List<Integer>> parted, Stream<List<Integer>> linked) {
-        Set<Pair> apart = new HashSet<>(state.apart);
-        parted.forEach(two -> apart.add(Pair.of(two.getFirst(), two.getLast())));
-        linked.forEach(two -> apart.remove(Pair.of(two.getFirst(), two.getLast())));
+        Set<Edge> apart = new HashSet<>(state.apart);
+        parted.forEach(two -> apart.add(Edge.of(two.getFirst(), two.getLast())));
+        linked.forEach(two -> apart.remove(Edge.of(two.getFirst(), two.getLast())));
         state = new State(Set.of(), state.parts, apart);
     }
 
     /** Blocks the traffic between two peers. */
     public synchronized void cut(int one, int other) {
-        Set<Pair> pairs = new HashSet<>(state.pairs);
-        pairs.add(Pair.of(one, other));
+        Set<Edge> pairs = new HashSet<>(state.pairs);
+        pairs.add(Edge.of(one, other));
         become(pairs, state.parts);
     }
 
     /** Removes the cut between two peers. A partition or the topology may still separate them. */
     public synchronized void heal(int one, int other) {
-        Set<Pair> pairs = new HashSet<>(state.pairs);
-        pairs.remove(Pair.of(one, other));
+        Set<Edge> pairs = new HashSet<>(state.pairs);
+        pairs.remove(Edge.of(one, other));
         become(pairs, state.parts);
     }
 
@@ -125,7 +114,7 @@ public final class Cuts {
     public List<String> describe() {
         State now = state;
         List<String> lines = new ArrayList<>();
-        new TreeSet<>(now.pairs).forEach(pair -> lines.add("cut " + pair.low + " " + pair.high));
+        new TreeSet<>(now.pairs).forEach(pair -> lines.add("cut " + pair.low() + " " + pair.high()));
         if (!now.parts.isEmpty()) {
             SortedMap<Integer, SortedSet<Integer>> byPart = new TreeMap<>();
             now.parts.forEach((peer, part) ->
@@ -152,7 +141,7 @@ public final class Cuts {
         return text.append(last > first ? "-" + last : "").toString();
     }
 
-    private void become(Set<Pair> pairs, Map<Integer, Integer> parts) {
+    private void become(Set<Edge> pairs, Map<Integer, Integer> parts) {
         state = new State(pairs, parts, state.apart);
     }
 }

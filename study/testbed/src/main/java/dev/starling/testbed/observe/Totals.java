@@ -1,7 +1,6 @@
 package dev.starling.testbed.observe;
 
 import dev.starling.internal.core.util.BoundedMap;
-import dev.starling.testbed.Topology;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,7 +24,7 @@ public record Totals(
         List<Traffic> traffic,
         Map<String, Long> lost,
         List<Observation.PeerUp> seeds,
-        List<Topology.Edge> seedLinks,
+        List<Edge> seedLinks,
         Map<Integer, Long> dead,
         List<Observation> commands) {
 
@@ -54,7 +53,7 @@ public record Totals(
         private final SortedMap<String, Counters> byKind = new TreeMap<>();
         private final SortedMap<String, Long> lost = new TreeMap<>();
         private final SortedMap<Integer, Observation.PeerUp> seeds = new TreeMap<>();
-        private final SortedSet<Topology.Edge> seedLinks = new TreeSet<>();
+        private final SortedSet<Edge> seedLinks = new TreeSet<>();
         private final Map<Integer, Long> dead = BoundedMap.fifo(DEAD_MAX);
         private final Deque<Observation> commands = new ArrayDeque<>();
 
@@ -75,9 +74,9 @@ public record Totals(
                 seedLinks.removeIf(edge -> edge.low() == peer || edge.high() == peer);
                 dead.put(peer, timeNs);
             } else if (observation instanceof Observation.LinkUp up && up.one() < 0) {
-                seedLinks.add(new Topology.Edge(up.one(), up.other()));
+                seedLinks.add(new Edge(up.one(), up.other()));
             } else if (observation instanceof Observation.LinkDown down) {
-                seedLinks.remove(new Topology.Edge(down.one(), down.other()));
+                seedLinks.remove(new Edge(down.one(), down.other()));
             } else if (observation instanceof Observation.Asked || observation instanceof Observation.Obeyed) {
                 commands.addLast(observation);
                 if (commands.size() > COMMANDS_MAX) {

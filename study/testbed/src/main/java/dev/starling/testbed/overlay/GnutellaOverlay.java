@@ -10,7 +10,7 @@ import dev.starling.filesharing.gnutella.live.Servent;
 import dev.starling.filesharing.transfer.Downloads;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -178,11 +178,11 @@ final class GnutellaOverlay implements RunningOverlay {
     /** Returns the links, and the servents that answered each search. */
     @Override
     public Scene scene() {
-        Set<Topology.Edge> links = new TreeSet<>();
+        Set<Edge> links = new TreeSet<>();
         servents.forEach((number, servent) -> servent.dialed().forEach(address -> {
             Integer other = numbers.get(address);
             if (other != null && servents.containsKey(other)) {
-                links.add(Topology.Edge.of(number, other));
+                links.add(Edge.of(number, other));
             }
         }));
         return new Scene(nodes(), List.copyOf(links), SearchWorkload.walks(paths.values()), "");

@@ -5,7 +5,7 @@ import dev.starling.libp2p.Verdict;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.overlay.OverlayPicture.Node;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
@@ -177,11 +177,11 @@ final class GossipsubOverlay implements RunningOverlay {
     /** Returns the mesh and each host's mean score. */
     @Override
     public Scene scene() {
-        Set<Topology.Edge> mesh = new TreeSet<>();
+        Set<Edge> mesh = new TreeSet<>();
         Map<Integer, List<Double>> scores = new HashMap<>();
         members.forEach((number, member) -> {
             for (PeerId peer : member.topic.mesh()) {
-                hosts.number(peer).ifPresent(other -> mesh.add(Topology.Edge.of(number, other)));
+                hosts.number(peer).ifPresent(other -> mesh.add(Edge.of(number, other)));
             }
             member.gossip
                     .scores()

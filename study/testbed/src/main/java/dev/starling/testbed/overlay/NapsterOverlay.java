@@ -8,7 +8,7 @@ import dev.starling.filesharing.napster.live.NapsterServerRunner;
 import dev.starling.filesharing.transfer.Downloads;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -185,12 +185,12 @@ final class NapsterOverlay implements RunningOverlay {
     @Override
     public Scene scene() {
         List<OverlayPicture.Node> nodes = nodes();
-        List<Topology.Edge> links = new ArrayList<>();
+        List<Edge> links = new ArrayList<>();
         if (serverUp) {
             nodes.addFirst(new OverlayPicture.Node(SERVER, Double.NaN, false, Double.NaN));
             clients.forEach((number, client) -> {
                 if (client.isLoggedIn()) {
-                    links.add(new Topology.Edge(SERVER, number));
+                    links.add(new Edge(SERVER, number));
                 }
             });
         }

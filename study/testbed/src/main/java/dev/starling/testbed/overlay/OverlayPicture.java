@@ -1,6 +1,6 @@
 package dev.starling.testbed.overlay;
 
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import java.util.List;
 
 /**
@@ -18,7 +18,7 @@ public record OverlayPicture(
         OverlayKind kind,
         double timeMs,
         List<Node> peers,
-        List<Topology.Edge> links,
+        List<Edge> links,
         List<Walk> walks,
         String cut,
         List<OverlayRound> rounds) {

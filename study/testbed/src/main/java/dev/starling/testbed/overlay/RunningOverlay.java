@@ -1,6 +1,6 @@
 package dev.starling.testbed.overlay;
 
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.overlay.OverlayPicture.Node;
 import dev.starling.testbed.overlay.OverlayPicture.Walk;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ interface RunningOverlay extends AutoCloseable {
     }
 
     /** An overlay's contribution to an {@link OverlayPicture}. */
-    record Scene(List<Node> peers, List<Topology.Edge> links, List<Walk> walks, String cut) {}
+    record Scene(List<Node> peers, List<Edge> links, List<Walk> walks, String cut) {}
 
     @Override
     void close();

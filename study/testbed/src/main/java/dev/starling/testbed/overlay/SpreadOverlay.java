@@ -8,7 +8,7 @@ import dev.starling.overlay.epidemic.Item;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.overlay.live.spread.SpreadPeer;
 import dev.starling.peer.World;
-import dev.starling.testbed.Topology;
+import dev.starling.testbed.observe.Edge;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -137,11 +137,11 @@ final class SpreadOverlay implements RunningOverlay {
     /** Returns HyParView's links and the path of this round's message. */
     @Override
     public Scene scene() {
-        Set<Topology.Edge> links = new TreeSet<>();
+        Set<Edge> links = new TreeSet<>();
         peers.forEach((number, peer) -> peer.neighbours().forEach(id -> {
             Integer other = numbers.get(id);
             if (other != null && peers.containsKey(other)) {
-                links.add(new Topology.Edge(Math.min(number, other), Math.max(number, other)));
+                links.add(new Edge(Math.min(number, other), Math.max(number, other)));
             }
         }));
         return new Scene(nodes(), List.copyOf(links), List.of(last.path().walk()), "");

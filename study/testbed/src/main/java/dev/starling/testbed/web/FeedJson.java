@@ -5,10 +5,10 @@ import static dev.starling.testbed.web.JsonBytes.object;
 import static dev.starling.testbed.web.JsonBytes.row;
 
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Conditions;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Totals;
 import dev.starling.testbed.run.Run;
@@ -135,7 +135,7 @@ final class FeedJson {
     }
 
     private static void state(JsonGenerator json, Overview now, MainJob job) {
-        List<Topology.Edge> proxied = job.proxiedLinks();
+        List<Edge> proxied = job.proxiedLinks();
         array(json, "proxied", () -> {
             if (proxied.size() <= STYLED_LINKS_MAX) {
                 proxied.forEach(link -> link(json, link));
@@ -169,7 +169,7 @@ final class FeedJson {
                 peer.cached());
     }
 
-    private static void link(JsonGenerator json, Topology.Edge link) {
+    private static void link(JsonGenerator json, Edge link) {
         row(json, link.low(), link.high());
     }
 
@@ -188,8 +188,8 @@ final class FeedJson {
     }
 
     private static void links(JsonGenerator json, Overview before, Overview now) {
-        List<Topology.Edge> come = new ArrayList<>();
-        List<Topology.Edge> gone = new ArrayList<>();
+        List<Edge> come = new ArrayList<>();
+        List<Edge> gone = new ArrayList<>();
         differences(before.links(), now.links(), come, gone);
         if (!come.isEmpty() || !gone.isEmpty()) {
             array(json, "links", () -> come.forEach(link -> link(json, link)));
@@ -198,8 +198,7 @@ final class FeedJson {
     }
 
     /** Computes the differences by merging, because both lists are sorted and long. */
-    private static void differences(
-            List<Topology.Edge> before, List<Topology.Edge> now, List<Topology.Edge> come, List<Topology.Edge> gone) {
+    private static void differences(List<Edge> before, List<Edge> now, List<Edge> come, List<Edge> gone) {
         int i = 0;
         int k = 0;
         while (i < before.size() || k < now.size()) {

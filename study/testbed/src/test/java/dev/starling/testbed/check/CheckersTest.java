@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
 import dev.starling.testbed.observe.Deliveries;
+import dev.starling.testbed.observe.Edge;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Observation.Asked;
 import dev.starling.testbed.observe.Observation.Delivered;
@@ -59,12 +59,7 @@ class CheckersTest {
                 new TraceStore(1, 1000).statistics(),
                 true,
                 0);
-        return new Ending(
-                100,
-                List.of(0, 1, 2, 3),
-                List.of(new Topology.Edge(0, 1), new Topology.Edge(1, 2)),
-                summary,
-                new Deliveries());
+        return new Ending(100, List.of(0, 1, 2, 3), List.of(new Edge(0, 1), new Edge(1, 2)), summary, new Deliveries());
     }
 
     @Test
