@@ -99,10 +99,12 @@ final class FeedJson {
         });
     }
 
-    /** Writes a command as a row of two elements when it starts, or of five when it has finished. */
+    /** Writes a command as a row of two elements when it starts, or of four when it has finished. A fifth marks one that was given up. */
     private static void asked(JsonGenerator json, Observation control) {
-        if (control instanceof Observation.Obeyed done) {
+        if (control instanceof Observation.Obeyed done && done.givenUp()) {
             row(json, done.timeNs(), done.command(), done.ok(), done.answer(), done.givenUp());
+        } else if (control instanceof Observation.Obeyed done) {
+            row(json, done.timeNs(), done.command(), done.ok(), done.answer());
         } else if (control instanceof Observation.Asked begun) {
             row(json, begun.timeNs(), begun.command());
         }
