@@ -84,6 +84,8 @@ final class NumbersTest {
             page = chromium.page(1280, 800, ColorScheme.DARK);
             page.setDefaultTimeout(PATIENCE.toMillis());
             page.navigate(url);
+            // The page follows only a message that is published while it is connected.
+            page.waitForFunction("() => window.starling?.store.items.size > 0");
             boolean snapshots = (boolean) page.evaluate(
                     "async () => !(await (await import('/api.js')).get('/api/overview')).run.whyNoSnapshot");
             act(simulated, snapshots);
