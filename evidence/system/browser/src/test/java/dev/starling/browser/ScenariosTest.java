@@ -89,7 +89,8 @@ final class ScenariosTest {
                     """);
             page.waitForSelector("#ring");
             assertThat(loads).hasValue(1);
-            Chromium.sees(page, "#caption-checks", "✓ the expected peers are running", "✗ step 1, kill 77: there is no peer");
+            Chromium.sees(
+                    page, "#caption-checks", "✓ the expected peers are running", "✗ step 1, kill 77: there is no peer");
             page.click("#keep");
             page.click("#compare");
             page.click("#comparisons a");
