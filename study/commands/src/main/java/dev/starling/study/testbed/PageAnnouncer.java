@@ -37,9 +37,9 @@ final class PageAnnouncer implements AutoCloseable {
     /**
      * Starts serving, and reports that at once in JSON output.
      *
-     * @param patience the time after which the user gets the page even if the run is still starting, and sees its progress there
+     * @param delay the time after which the user gets the page even if the run is still starting, and sees its progress there
      */
-    synchronized void serve(int port, Runs runs, Duration patience) {
+    synchronized void serve(int port, Runs runs, Duration delay) {
         PageServer opened;
         try {
             opened = PageServer.open(port, runs);
@@ -55,7 +55,7 @@ final class PageAnnouncer implements AutoCloseable {
         if (console.json()) {
             console.out().lineNow(new PageEvent(opened.url()));
         }
-        CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(this::announceEarly);
     }
 

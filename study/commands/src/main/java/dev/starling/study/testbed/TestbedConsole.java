@@ -45,7 +45,7 @@ final class TestbedConsole {
         target = new Target(run, reporter);
     }
 
-    /** Tells the user how to go on and starts reading, unless that has happened for an earlier run. */
+    /** Prints the usage hint and the address of the page, and starts reading stdin. Only the first call has an effect. */
     void invite(PageAnnouncer page) {
         if (!invited) {
             invited = true;

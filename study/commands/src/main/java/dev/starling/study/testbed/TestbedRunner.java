@@ -35,7 +35,7 @@ final class TestbedRunner {
     /** A small network is usually ready within this time, so that its page can open with the first results. */
     private static final Duration QUICK_START = Duration.ofSeconds(2);
 
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration STOP_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final Shell shell;
     private final Console console;
@@ -100,7 +100,7 @@ final class TestbedRunner {
     int runInteractively(Scenario first, OptionalInt port, boolean opensBrowser, boolean endsWithScenario) {
         requireFeasible(first.setup());
         Runs runs = new Runs(first);
-        Duration patience = first.setup().peers() > PeersProtocol.FULL_MESH_PEERS_MAX ? Duration.ZERO : QUICK_START;
+        Duration delay = first.setup().peers() > PeersProtocol.FULL_MESH_PEERS_MAX ? Duration.ZERO : QUICK_START;
         try (PageAnnouncer page = new PageAnnouncer(shell, console, opensBrowser)) {
             TestbedConsole typed = new TestbedConsole(shell, console, progress);
             superseded = () -> typed.hasQuit() || runs.wantsNext();
@@ -116,7 +116,7 @@ final class TestbedRunner {
                     runs.starting(run);
                     typed.attach(run, reporter);
                     if (isFirst) {
-                        port.ifPresent(number -> page.serve(number, runs, patience));
+                        port.ifPresent(number -> page.serve(number, runs, delay));
                     }
                 };
                 exitCode = run(next.get(), OBSERVATIONS_MAX, reporter, beforeStart, (run, _) -> {
@@ -221,7 +221,7 @@ final class TestbedRunner {
             }
         });
         while (!closed.copy()
-                .completeOnTimeout(false, CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, STOP_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                 .join()) {
             stop.check();
         }
